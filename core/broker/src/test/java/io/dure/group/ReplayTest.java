@@ -47,7 +47,7 @@ class ReplayTest {
   }
 
   static LongStream seeds() {
-    return LongStream.range(0, Long.getLong("group.seeds", Seeds.scaled(40)));
+    return LongStream.range(0, Seeds.scaled(40));
   }
 
   private void collect() {

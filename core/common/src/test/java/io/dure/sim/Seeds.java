@@ -22,6 +22,13 @@ public final class Seeds {
     return Math.toIntExact(Math.ceilDiv(inSoak * seeds, SOAK_SEEDS));
   }
 
+  /**
+   * Like {@link #scaled}, for a test that needs this many runs in every tier to reach its cases.
+   */
+  public static int atLeast(int inSoak) {
+    return Math.max(inSoak, scaled(inSoak));
+  }
+
   public static LongStream fromProperties(int defaultCount) {
     Long one = Long.getLong("sim.seed");
     return one != null

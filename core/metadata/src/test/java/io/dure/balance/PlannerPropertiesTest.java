@@ -23,8 +23,7 @@ class PlannerPropertiesTest {
   /** Some tests assert an average, which requires a sample of this size. */
   private static final int MIN_SEEDS = 18;
 
-  private static final int SEEDS =
-      Integer.getInteger("balance.seeds", Math.max(MIN_SEEDS, Seeds.scaled(300)));
+  private static final int SEEDS = Math.max(MIN_SEEDS, Seeds.scaled(300));
   private static final int ALL = Integer.MAX_VALUE;
 
   /** Returns a balanced cluster to which one random change has been applied. */

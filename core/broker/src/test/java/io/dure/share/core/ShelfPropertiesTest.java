@@ -6,6 +6,7 @@ import static io.dure.share.core.Acknowledgement.Type.RELEASE;
 import static io.dure.share.core.Acknowledgement.Type.RENEW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.sim.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +30,7 @@ class ShelfPropertiesTest {
   @Test
   @Tag("slow")
   void deliveriesAreDueInOrderAndComplete() {
-    for (int seed = 0; seed < Integer.getInteger("shelf.seeds", 60); seed++) {
+    for (int seed = 0; seed < Seeds.atLeast(60); seed++) {
       try {
         new Run(seed).check();
       } catch (AssertionError | RuntimeException e) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
  * faults.
  */
 class ElectionsUnderFaultsTest {
-  private static final int SEEDS = Integer.getInteger("elections.seeds", Seeds.scaled(300));
+  private static final int SEEDS = Seeds.scaled(300);
 
   @Test
   @Tag("slow")

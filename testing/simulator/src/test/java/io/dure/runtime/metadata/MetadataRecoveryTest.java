@@ -44,7 +44,7 @@ class MetadataRecoveryTest {
   private final List<PartitionId> partitions = new ArrayList<>();
 
   static LongStream seeds() {
-    return LongStream.range(0, Integer.getInteger("recovery.seeds", Seeds.scaled(40)));
+    return LongStream.range(0, Seeds.scaled(40));
   }
 
   @ParameterizedTest

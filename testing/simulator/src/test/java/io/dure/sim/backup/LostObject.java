@@ -7,6 +7,7 @@ import io.dure.sim.SimRng;
 import io.dure.sim.store.StoreContents.Damage;
 import io.dure.sim.store.StoreContents.Flaw;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -89,7 +90,7 @@ final class LostObject implements Incident {
       String url = rng.pick(urls);
       site.log(() -> url + " is " + damage);
       site.store.contents().damage(url, new Flaw(damage, rng.below(1 << 20), false));
-      site.count("objects lost");
+      site.count("objects " + damage.name().toLowerCase(Locale.ROOT));
       lost = Optional.of(url);
       isFlipped = damage == Damage.FLIPPED;
     }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The operator changes {@code backup.url} and restarts the nodes, and gives up the old location as
@@ -145,5 +146,9 @@ final class Relocation implements Incident {
   public void finish() {
     site.await("the old location is no longer needed", LIMIT_MS, () -> isComplete);
     site.count(kind.counter);
+  }
+
+  static List<String> counters() {
+    return Stream.of(Kind.values()).map(kind -> kind.counter).toList();
   }
 }

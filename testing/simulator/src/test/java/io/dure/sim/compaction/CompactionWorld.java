@@ -8,6 +8,7 @@ import io.dure.log.format.TxnMarker;
 import io.dure.log.producer.ProducerVerdict;
 import io.dure.log.producer.VerificationGuard;
 import io.dure.log.settings.CompactionSettings;
+import io.dure.sim.EventCounts;
 import io.dure.sim.SimRng;
 import io.dure.sim.Simulation.Stats;
 import io.dure.sim.Trace;
@@ -57,6 +58,23 @@ final class CompactionWorld {
   private static final int PRODUCERS = 5;
   private static final int TRANSACTIONAL_FROM = 2;
 
+  /** The events that the statistics count. */
+  private enum Event {
+    KILLS,
+    POWER_LOSSES,
+    POWER_LOSSES_DURING_A_FLUSH,
+    CLEAN_RESTARTS,
+    REPLICAS_OFFLINE,
+    REPLICAS_REMOVED,
+    DISKS_REPLACED,
+    DISKS_RESTORED,
+    TRANSACTIONS_COMMITTED,
+    TRANSACTIONS_ABORTED,
+    BATCHES_RETRIED,
+    REPLICA_CHECKS
+  }
+
+  private final EventCounts<Event> events = new EventCounts<>(Event.class);
   private final SimRng rng;
   private final Trace.Sink sink;
   private final CompactionSettings compactionSettings;
@@ -81,10 +99,6 @@ final class CompactionWorld {
   private long readerCaughtUpMs;
   private int nextValue;
   private long nowMs = 1_700_000_000_000L;
-  private long powerLosses;
-  private long replacedDisks;
-  private long retries;
-  private long checks;
 
   CompactionWorld(long seed, Trace.Sink sink) {
     this.rng = new SimRng(seed);
@@ -122,21 +136,10 @@ final class CompactionWorld {
   }
 
   private Stats stats() {
-    long compactions = replicas.stream().mapToLong(CompactedReplica::compactions).sum();
-    return new Stats(
-        STEPS,
-        highWatermark,
-        epoch,
-        0,
-        STEPS * 15L,
-        new TreeMap<>(
-            Map.of(
-                "compactions", compactions,
-                "power losses", powerLosses,
-                "disks replaced", replacedDisks,
-                "logs discarded", replicas.stream().mapToLong(CompactedReplica::discards).sum(),
-                "batches retried", retries,
-                "replica checks", checks)));
+    var counts = events.byName();
+    counts.put("compactions", replicas.stream().mapToLong(CompactedReplica::compactions).sum());
+    counts.put("logs discarded", replicas.stream().mapToLong(CompactedReplica::discards).sum());
+    return new Stats(STEPS, highWatermark, epoch, 0, STEPS * 15L, counts);
   }
 
   private void step() {
@@ -225,6 +228,7 @@ final class CompactionWorld {
   }
 
   private void end(long producer, boolean commit) {
+    events.count(commit ? Event.TRANSACTIONS_COMMITTED : Event.TRANSACTIONS_ABORTED);
     short producerEpoch = (short) (model.epochOf(producer) + (ownEpoch(producer) ? 1 : 0));
     var marker =
         new TxnMarker(producer, producerEpoch, 1, commit, (short) (ownEpoch(producer) ? 2 : 1));
@@ -273,7 +277,7 @@ final class CompactionWorld {
       return;
     }
     Batch batch = rng.pick(sent);
-    retries++;
+    events.count(Event.BATCHES_RETRIED);
     ProducerVerdict verdict = leader.log().producers().check(bytesOf(batch), guard());
     boolean known =
         verdict instanceof ProducerVerdict.Duplicate duplicate
@@ -313,6 +317,7 @@ final class CompactionWorld {
     if (copy != leader && replicas.stream().allMatch(this::isOnline)) {
       boolean removed = rng.chance(500);
       trace(() -> copy.name + (removed ? " is removed" : " goes offline"));
+      events.count(removed ? Event.REPLICAS_REMOVED : Event.REPLICAS_OFFLINE);
       copy.goOffline(nowMs + rng.below(MAX_OFFLINE_MS), removed);
     }
   }
@@ -346,19 +351,20 @@ final class CompactionWorld {
 
   private void crash(CompactedReplica copy, boolean power) {
     trace(() -> copy.name + (power ? " loses power" : " is killed"));
-    powerLosses += power ? 1 : 0;
+    events.count(power ? Event.POWER_LOSSES : Event.KILLS);
     copy.crash(power);
     rejoin(copy);
   }
 
   private void losePower(CompactedReplica copy) {
     trace(() -> copy.name + " loses power during a flush");
-    powerLosses++;
+    events.count(Event.POWER_LOSSES_DURING_A_FLUSH);
     copy.crash(true);
     rejoin(copy);
   }
 
   private void reopen(CompactedReplica copy) {
+    events.count(Event.CLEAN_RESTARTS);
     copy.closeAndOpen();
     rejoin(copy);
   }
@@ -411,7 +417,7 @@ final class CompactionWorld {
     CompactedReplica copy = rng.pick(replicas);
     if (mayLoseData(copy)) {
       trace(() -> copy.name + " restarts with an empty disk");
-      replacedDisks++;
+      events.count(Event.DISKS_REPLACED);
       copy.replaceDisk();
     }
   }
@@ -419,6 +425,7 @@ final class CompactionWorld {
   private void restore(CompactedReplica copy) {
     if (mayLoseData(copy)) {
       trace(() -> copy.name + " is restored from its backup");
+      events.count(Event.DISKS_RESTORED);
       copy.restore();
       copy.follow(leader);
     }
@@ -466,7 +473,7 @@ final class CompactionWorld {
   }
 
   private void verify(CompactedReplica copy) {
-    checks++;
+    events.count(Event.REPLICA_CHECKS);
     if (copy.end() < highWatermark) {
       return;
     }

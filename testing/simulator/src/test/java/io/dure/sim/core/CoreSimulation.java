@@ -1,9 +1,7 @@
 package io.dure.sim.core;
 
 import io.dure.sim.Simulation;
-import io.dure.sim.Trace;
 import java.util.List;
-import java.util.TreeMap;
 
 /** The simulations of the cores, for the command line and the tests. */
 public final class CoreSimulation {
@@ -19,25 +17,20 @@ public final class CoreSimulation {
   }
 
   private static Simulation of(String name, CoreWorld.Kind kind) {
-    return new Simulation() {
-      @Override
-      public String name() {
-        return name;
-      }
-
-      @Override
-      public Stats run(long seed, Trace.Sink sink) {
-        CoreWorld.Outcome outcome = new CoreWorld(kind, seed, sink).run();
-        var others = new TreeMap<String, Long>();
-        others.put("voter changes", outcome.setChanges());
-        return new Stats(
-            outcome.steps(),
-            outcome.committed(),
-            outcome.epochs(),
-            outcome.messages(),
-            outcome.virtualMs(),
-            others);
-      }
-    };
+    return Simulation.of(
+        name,
+        (seed, sink) -> {
+          var world = new CoreWorld(kind, seed, sink);
+          CoreWorld.Outcome outcome = world.run();
+          var others = world.counts();
+          others.put("voter changes", outcome.setChanges());
+          return new Simulation.Stats(
+              outcome.steps(),
+              outcome.committed(),
+              outcome.epochs(),
+              outcome.messages(),
+              outcome.virtualMs(),
+              others);
+        });
   }
 }

@@ -7,6 +7,7 @@ import io.dure.quorum.QuorumState;
 import io.dure.replication.ReplicaEffect;
 import io.dure.replication.ReplicaSettings;
 import io.dure.replication.ReplicaState;
+import io.dure.sim.EventCounts;
 import io.dure.sim.Invariant;
 import io.dure.sim.SimNetwork;
 import io.dure.sim.SimRng;
@@ -16,6 +17,7 @@ import io.dure.sim.Violation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /**
  * One run of nodes with their cores: a phase with faults, then a phase without. The invariants
@@ -27,6 +29,20 @@ final class CoreWorld {
   enum Kind {
     PARTITION,
     QUORUM
+  }
+
+  /** The events that the statistics count. */
+  enum Event {
+    CRASHES,
+    POWER_LOSSES,
+    FREEZES,
+    BLOCKED_LINKS,
+    TARGETED_FAULTS,
+    LOG_TAILS_LOST,
+    DISKS_LOST,
+    DISKS_RESTORED,
+    LOG_STARTS_MOVED,
+    LOGS_RESET
   }
 
   /** The statistics of a run. */
@@ -49,6 +65,7 @@ final class CoreWorld {
   private final FaultInjector faultInjector;
   private final LeaderShutdownInjector leaderShutdowns;
   private final DiskLossInjector lostDisks;
+  private final EventCounts<Event> events = new EventCounts<>(Event.class);
   private boolean faultsEnabled = true;
   private long values;
   private int epochs;
@@ -108,6 +125,14 @@ final class CoreWorld {
     return faults.electionMs() < 100
         ? new QuorumSettings(60, 60, 20, 50, 20, 20, 80, 20, 0, 0)
         : QuorumSettings.DEFAULT;
+  }
+
+  void count(Event event) {
+    events.count(event);
+  }
+
+  SortedMap<String, Long> counts() {
+    return events.byName();
   }
 
   SimRng rng() {

@@ -83,7 +83,9 @@ final class DiskLossInjector {
       case 1 -> node.loseRecords(0);
       case 2 -> node.loseDisk();
       default -> {
-        if (!olderDisk.restoreBackup(node, () -> loseAll(node))) {
+        if (olderDisk.restoreBackup(node, () -> loseAll(node))) {
+          world.count(CoreWorld.Event.DISKS_RESTORED);
+        } else {
           node.loseDisk();
         }
       }

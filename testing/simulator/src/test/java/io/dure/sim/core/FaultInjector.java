@@ -184,6 +184,7 @@ final class FaultInjector {
    * and crashes the leader.
    */
   void onReset(SimNode node) {
+    world.count(CoreWorld.Event.LOGS_RESET);
     injectTargetedFault(
         node,
         rng().between(1_000, 15_000),
@@ -247,6 +248,7 @@ final class FaultInjector {
               delayUs,
               () -> {
                 if (world.faultsEnabled() && node.running() && node.processNumber() == life) {
+                  world.count(CoreWorld.Event.TARGETED_FAULTS);
                   fault.run();
                   notifyPeersOfExit(node);
                 }
@@ -283,6 +285,7 @@ final class FaultInjector {
   }
 
   private void blockLink() {
+    world.count(CoreWorld.Event.BLOCKED_LINKS);
     NodeId from = randomEndpoint();
     NodeId to = randomEndpoint();
     boolean both = rng().chance(300);

@@ -116,6 +116,7 @@ final class SimNode {
    * first.
    */
   void crash() {
+    world.count(CoreWorld.Event.CRASHES);
     trace(() -> "CRASHES");
     stop();
     log.crash();
@@ -126,6 +127,7 @@ final class SimNode {
   }
 
   void losePower() {
+    world.count(CoreWorld.Event.POWER_LOSSES);
     trace(() -> "LOSES POWER");
     stop();
     log.losePower(world.rng());
@@ -141,6 +143,7 @@ final class SimNode {
 
   /** Removes the records from {@code end} on while the node is down. Its host detects the loss. */
   void loseRecords(long end) {
+    world.count(CoreWorld.Event.LOG_TAILS_LOST);
     trace(() -> "LOSES ITS LOG FROM " + end);
     rememberLost();
     log.lose(end);
@@ -150,6 +153,7 @@ final class SimNode {
 
   /** Replaces the disk with an empty one while the node is down. */
   void loseDisk() {
+    world.count(CoreWorld.Event.DISKS_LOST);
     trace(() -> "LOSES ITS DISK");
     rememberLost();
     log.lose(0);
@@ -216,6 +220,7 @@ final class SimNode {
   }
 
   void freeze() {
+    world.count(CoreWorld.Event.FREEZES);
     trace(() -> "FREEZES");
     frozen = true;
   }
@@ -310,6 +315,7 @@ final class SimNode {
   void moveStart() {
     long newest = Math.min(core.replica().highWatermark(), log.end());
     if (running && !frozen && newest > log.start()) {
+      world.count(CoreWorld.Event.LOG_STARTS_MOVED);
       log.advanceStart(world.rng().between(log.start() + 1, newest));
       local(new ReplicaEvent.StartMoved(log.start()));
     }

@@ -183,7 +183,7 @@ final class ClassicProtocolMember implements GroupMember {
       }
       case MEMBER_ID_REQUIRED -> memberId = joined.memberId();
       case REBALANCE_IN_PROGRESS -> {}
-      default -> reset();
+      default -> onError(joined.error());
     }
   }
 
@@ -191,11 +191,12 @@ final class ClassicProtocolMember implements GroupMember {
     switch (synced.error()) {
       case NONE -> applyAssignment(synced.assignment());
       case REBALANCE_IN_PROGRESS -> rejoin();
-      default -> reset();
+      default -> onError(synced.error());
     }
   }
 
   private void applyAssignment(Blob assignment) {
+    world.count("classic assignments");
     PartitionSet<TopicId> assigned =
         world.existing(
             ConsumerProtocol.assignment(assignment, world.topicsOfAnswer()).orElseThrow());
@@ -218,7 +219,7 @@ final class ClassicProtocolMember implements GroupMember {
     switch (error) {
       case NONE -> nextActMs = world.nowMs() + HEARTBEAT_MS;
       case REBALANCE_IN_PROGRESS -> rejoin();
-      default -> reset();
+      default -> onError(error);
     }
   }
 
@@ -227,6 +228,19 @@ final class ClassicProtocolMember implements GroupMember {
     retained = cooperative ? owned : PartitionSet.none();
     stage = Stage.REVOKING;
     nextActMs = world.nowMs() + (cooperative ? 0 : world.rng().between(1, 500));
+  }
+
+  /** Fails on the errors that Kafka's consumer throws to the application. */
+  private void onError(WireError error) {
+    switch (error) {
+      case UNKNOWN_MEMBER_ID,
+          ILLEGAL_GENERATION,
+          NOT_COORDINATOR,
+          COORDINATOR_NOT_AVAILABLE,
+          COORDINATOR_LOAD_IN_PROGRESS ->
+          reset();
+      default -> world.check(false, name + " received the fatal error " + error);
+    }
   }
 
   private void reset() {

@@ -264,13 +264,14 @@ final class ConsumerProtocolMember implements GroupMember {
         sendAllFields = true;
         nextHeartbeatMs = world.nowMs() + RETRY_MS;
       }
-      default -> {
+      case UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH, FENCED_INSTANCE_ID -> {
         world.check(
             !joined || response.error() == WireError.FENCED_INSTANCE_ID,
             name + " was fenced although it follows the protocol: " + response);
         abandonAll();
         nextHeartbeatMs = world.nowMs() + RETRY_MS;
       }
+      default -> world.check(false, name + " received a fatal error: " + response);
     }
   }
 

@@ -315,6 +315,7 @@ abstract class CoordinatorWorld<K extends Comparable<K>, M extends Client> {
    * sent.
    */
   void failOver() {
+    count("failovers");
     trace(() -> "coordinator lost");
     commit(rng.below(uncommitted.size() + 1));
     replaceCoordinator();
@@ -367,6 +368,7 @@ abstract class CoordinatorWorld<K extends Comparable<K>, M extends Client> {
    * @param keepsTombstones false if they have expired
    */
   void compact(boolean keepsTombstones) {
+    count("compactions");
     trace(() -> "log compacted");
     log.compact(keepsTombstones);
   }

@@ -22,6 +22,17 @@ public final class GroupSimulation {
   private static final int STEPS = 500;
   private static final int QUIET_MS = 40_000;
   private static final int MAX_MEMBERS = 8;
+  private static final List<String> EVENTS =
+      List.of(
+          "failovers",
+          "compactions",
+          "leaves",
+          "temporary leaves",
+          "kills",
+          "subscription changes",
+          "topics deleted",
+          "topics expanded",
+          "classic assignments");
   private static final List<String> TOPICS = List.of("apples", "bread", "bottles");
 
   private final SimRng rng;
@@ -63,7 +74,7 @@ public final class GroupSimulation {
     }
     world.checkReplay();
     checkStable();
-    return world.stats();
+    return world.stats().including(EVENTS);
   }
 
   private void injectFault() {
@@ -80,12 +91,14 @@ public final class GroupSimulation {
       case 3, 4 -> {
         if (!members.isEmpty()) {
           GroupMember member = rng.pick(members);
+          world.count("leaves");
           member.leave();
           world.remove(member);
         }
       }
       case 5 -> {
         if (!members.isEmpty()) {
+          world.count("kills");
           world.remove(rng.pick(members));
         }
       }
@@ -93,6 +106,7 @@ public final class GroupSimulation {
         if (!members.isEmpty()
             && rng.pick(members) instanceof ConsumerProtocolMember m
             && m.instanceId().isPresent()) {
+          world.count("temporary leaves");
           m.leaveTemporarily();
           world.remove(m);
         }
@@ -101,6 +115,7 @@ public final class GroupSimulation {
         if (!sameSubscriptions
             && !members.isEmpty()
             && rng.pick(members) instanceof ConsumerProtocolMember m) {
+          world.count("subscription changes");
           m.subscribe(topics(), regex());
         }
       }
@@ -150,9 +165,11 @@ public final class GroupSimulation {
     if (topic.isEmpty()) {
       world.createTopic(name, 0, 1 + rng.below(8));
     } else if (rng.chance(300)) {
+      world.count("topics deleted");
       world.apply(new MetadataRecord.TopicDeleted(topic.get().id()));
     } else if (topic.get().partitions().size() < 20) {
       int size = topic.get().partitions().size();
+      world.count("topics expanded");
       world.createTopic(name, size, size + 1 + rng.below(3));
     }
   }

@@ -149,6 +149,7 @@ final class StreamThread implements Client {
 
   /** Stops the thread for a while. It keeps its tasks, and misses a pending response. */
   void freeze(long ms) {
+    world.count("freezes");
     frozenUntilMs = world.nowMs() + ms;
     dueMs = Math.min(dueMs, world.nowMs());
   }

@@ -33,6 +33,20 @@ public final class StreamsSimulation {
   /** Covers the longest heartbeat interval and a reconciliation. */
   private static final int STABLE_MS = 8_000;
 
+  private static final List<String> EVENTS =
+      List.of(
+          "failovers",
+          "compactions",
+          "partly committed decisions",
+          "fenced members",
+          "promotions",
+          "leaves",
+          "temporary leaves",
+          "restarts",
+          "freezes",
+          "topics deleted",
+          "topics expanded");
+
   /** A process with its threads. */
   private record Instance(StreamsProcess process, List<StreamThread> threads) {}
 
@@ -91,7 +105,7 @@ public final class StreamsSimulation {
     converge();
     deployNextTopology();
     converge();
-    return world.stats();
+    return world.stats().including(EVENTS);
   }
 
   /** Fails one process, and restarts each as soon as it receives the request to shut down. */
@@ -227,6 +241,7 @@ public final class StreamsSimulation {
   }
 
   private void stop(Instance instance, boolean temporarily) {
+    world.count(temporarily ? "temporary leaves" : "leaves");
     instance.threads().forEach(it -> it.leave(temporarily));
     kill(instance);
   }
@@ -238,6 +253,7 @@ public final class StreamsSimulation {
 
   /** Replaces a process, sometimes with another process ID, zone or number of threads. */
   private void restart(Instance instance) {
+    world.count("restarts");
     if (rng.chance(850)) {
       stop(instance, true);
     } else {
@@ -278,6 +294,7 @@ public final class StreamsSimulation {
       return;
     }
     if (size < MAX_PARTITIONS && rng.chance(700)) {
+      world.count("topics expanded");
       world.createTopic(name, size, size + 1 + rng.below(2));
     } else {
       delete(name);
@@ -308,6 +325,7 @@ public final class StreamsSimulation {
   }
 
   private void delete(String name) {
+    world.count("topics deleted");
     world.apply(new MetadataRecord.TopicDeleted(world.image().topic(name).orElseThrow().id()));
   }
 }

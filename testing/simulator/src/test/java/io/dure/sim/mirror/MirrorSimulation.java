@@ -12,6 +12,6 @@ public final class MirrorSimulation implements Simulation {
 
   @Override
   public Stats run(long seed, Trace.Sink sink) {
-    return new MirrorWorld(seed, sink).run();
+    return new MirrorWorld(seed, sink).run().including(Coverage.allLabels());
   }
 }

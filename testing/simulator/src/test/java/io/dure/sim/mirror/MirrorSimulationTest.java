@@ -23,9 +23,9 @@ class MirrorSimulationTest {
   void mirrorKeepsItsGuaranteesForEverySeed() {
     List<Long> seeds =
         Seeds.fromProperties(SOAK_SEEDS).limit(Seeds.scaled(SOAK_SEEDS)).boxed().toList();
-    Set<String> reached = new TreeSet<>();
+    Set<String> missing = new TreeSet<>(Coverage.allLabels());
     for (long seed : seeds) {
-      assertThatCode(() -> reached.addAll(simulation.run(seed, Trace.DISCARD).others().keySet()))
+      assertThatCode(() -> missing.retainAll(simulation.run(seed, Trace.DISCARD).neverOccurred()))
           .as("./dev sim --level mirror --seed %d", seed)
           .doesNotThrowAnyException();
     }
@@ -33,7 +33,7 @@ class MirrorSimulationTest {
         seeds.size() >= SOAK_SEEDS
             ? Coverage.allLabels()
             : List.of(Coverage.Case.COPIED_MARKERS.label(), Coverage.Case.STORED_WRITES.label());
-    assertThat(reached).containsAll(required);
+    assertThat(missing).doesNotContainAnyElementsOf(required);
   }
 
   @Test

@@ -61,6 +61,7 @@ final class BudgetScenario {
 
   private void exhaust() {
     world.log("clients exhaust the memory budgets");
+    world.counts().scenarios.count(RunCounts.Scenario.BUDGETS_EXHAUSTED);
     exhaust(Budget.METADATA, this::createAcls);
     world.cluster().newestImage().forClients().topics().stream()
         .filter(

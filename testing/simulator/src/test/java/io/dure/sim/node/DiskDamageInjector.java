@@ -186,6 +186,7 @@ final class DiskDamageInjector {
     everDamaged.add(node);
     world.counts().damagedDisks++;
     DiskDamage damage = rng.pick(possible);
+    world.counts().damages.count(damage);
     Optional<DiskCopy> older = outdatedDisks.backupOf(node);
     DiskCopy before = disk.copy();
     String how = damage.apply(disk, older.orElseGet(new SimDisk(rng.split())::copy), rng);

@@ -63,6 +63,7 @@ final class DiskStalls {
 
   private void limit(NodeId node, long bytesPerSecond) {
     world.log(node, "its disk writes " + bytesPerSecond + " bytes per second");
+    world.counts().slowDisks++;
     world.cluster().sim(node).limitDisk(bytesPerSecond);
   }
 
@@ -183,6 +184,7 @@ final class DiskStalls {
   private void stall(NodeId node) {
     SimNode.DiskStall kind = rng.pick(List.of(SimNode.DiskStall.values()));
     world.log(node, "its disk stalls: " + kind);
+    world.counts().stalls.count(kind);
     stalled = Optional.of(world.cluster().sim(node));
     world.cluster().sim(node).stallDisk(kind);
   }

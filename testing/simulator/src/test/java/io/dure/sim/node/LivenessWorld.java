@@ -10,6 +10,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.runtime.partition.api.Partitions;
+import io.dure.sim.EventCounts;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
@@ -21,11 +22,9 @@ import io.dure.sim.broker.CompleteBrokers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 
@@ -61,7 +60,7 @@ final class LivenessWorld implements FaultyCluster.Listener {
   private final CompleteBrokers brokers;
   private final Liveness liveness;
   private final int replicas;
-  private final TreeMap<String, Long> counts = new TreeMap<>();
+  private final EventCounts<Fault> counts = new EventCounts<>(Fault.class);
 
   LivenessWorld(long seed, Trace.Sink sink) {
     world =
@@ -86,7 +85,7 @@ final class LivenessWorld implements FaultyCluster.Listener {
     for (int i = 0; i < FAULTS; i++) {
       awaitInSync();
       Fault fault = rng.pick(replicas > 2 ? all : all.subList(0, Fault.VANISHED_MACHINE.ordinal()));
-      counts.merge(fault.name().toLowerCase(Locale.ROOT).replace('_', ' '), 1L, Long::sum);
+      counts.count(fault);
       inject(fault);
     }
     awaitInSync();
@@ -96,7 +95,7 @@ final class LivenessWorld implements FaultyCluster.Listener {
         0,
         world.links().streams().messages(),
         world.nowMs(),
-        counts);
+        counts.byName());
   }
 
   private void inject(Fault fault) {

@@ -67,6 +67,7 @@ final class LongPartitions {
 
   /** Blocks a random number of links, as long as every partition can still commit. */
   private void blockRandomLinks() {
+    world.counts().scenarios.count(RunCounts.Scenario.LONG_PARTITIONS);
     List<NodeId> nodes = world.nodes();
     int tries = 1 + rng.below(2 * nodes.size());
     NodeId lonely = rng.pick(nodes);

@@ -59,7 +59,7 @@ final class NodeLinks {
   }
 
   void killStream(NodeId from, NodeId to) {
-    world.counts().breaks++;
+    world.counts().deadStreams++;
     world.log(from, "a stream to n" + to.value() + " loses all packets");
     streams.kill(from, to);
   }

@@ -93,6 +93,7 @@ final class PageCacheLossScenario {
     }
     blackout = true;
     world.log("all nodes lose power");
+    world.counts().scenarios.count(RunCounts.Scenario.PAGE_CACHES_LOST);
     for (NodeId node : world.nodes()) {
       world.processes().bringDown(node, true);
       scheduler.afterMs(rng.between(1, 500), () -> world.processes().bringUp(node));

@@ -4,14 +4,19 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.sim.SimRng;
+import io.dure.sim.Violation;
+import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Optional;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * An idempotent producer for one partition that behaves like an unmodified client. It has several
  * batches in flight, each with a sequence number. After any failure it resends all unacknowledged
- * batches in order to the presumed leader.
+ * batches in order to the presumed leader. An error that a real client does not retry is a
+ * violation.
  */
 final class Producer {
   /** The maximum number of in-flight batches; less than the five that a leader remembers. */
@@ -31,6 +36,7 @@ final class Producer {
   private int inFlightCount;
   private long lastSentMs;
   private int nextSequence;
+  private int newestEpoch;
   private boolean established;
   private boolean stopped;
   private boolean draining;
@@ -111,6 +117,7 @@ final class Producer {
     inFlightCount++;
     lastSentMs = world.nowMs();
     int sentInAttempt = attempt;
+    boolean isNext = item.equals(unacknowledged.peekFirst());
     ByteBuffer bytes = Batches.copy(item.batch());
     world
         .clients()
@@ -118,13 +125,19 @@ final class Producer {
             leader.orElseThrow(),
             partition,
             bytes,
-            (incarnation, outcome) -> onResponse(sentInAttempt, item, incarnation, outcome));
+            (incarnation, outcome) -> {
+              if (outcome instanceof AppendOutcome.Rejected rejected && sentInAttempt == attempt) {
+                requireRetriable(rejected, isNext, incarnation);
+              }
+              onResponse(sentInAttempt, item, incarnation, outcome);
+            });
   }
 
   private void onResponse(
       int sentInAttempt, Item item, NodeIncarnation incarnation, AppendOutcome outcome) {
     switch (outcome) {
       case AppendOutcome.Committed committed -> {
+        newestEpoch = Math.max(newestEpoch, epochAt(incarnation));
         world
             .clients()
             .acknowledged(incarnation, partition, committed.baseOffset(), item.batch().getInt(17));
@@ -148,6 +161,35 @@ final class Producer {
         }
       }
     }
+  }
+
+  /**
+   * Fails if Kafka's producer would not retry the batch. It retries one that is out of order only
+   * if an earlier one was unacknowledged. Unlike this producer, it does not return to a deposed
+   * leader, which lacks the latest batches.
+   *
+   * @param isNext whether all earlier batches were acknowledged when this one was sent
+   */
+  private void requireRetriable(
+      AppendOutcome.Rejected rejected, boolean isNext, NodeIncarnation at) {
+    boolean isRetriable =
+        rejected.error() == WireError.OUT_OF_ORDER_SEQUENCE_NUMBER
+            ? !isNext || epochAt(at) < newestEpoch
+            : Errors.forCode(rejected.error().code()).exception() instanceof RetriableException;
+    Violation.require(
+        isRetriable || stopped,
+        "a producer receives no fatal error",
+        () -> "%s returns %s to %s".formatted(at, rejected, this));
+  }
+
+  private int epochAt(NodeIncarnation incarnation) {
+    return world
+        .cluster()
+        .sim(incarnation.node())
+        .node()
+        .leaderForClients(partition)
+        .map(it -> it.epoch())
+        .orElse(0);
   }
 
   /** Treats the outcome of all in-flight batches as unknown, so that they are resent. */

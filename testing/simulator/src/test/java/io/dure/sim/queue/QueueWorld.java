@@ -6,6 +6,8 @@ import io.dure.log.format.LogRecord;
 import io.dure.memory.Budget;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareSummary;
+import io.dure.share.core.Acknowledgement;
+import io.dure.sim.EventCounts;
 import io.dure.sim.SimRng;
 import io.dure.sim.SimScheduler;
 import io.dure.sim.Simulation.Stats;
@@ -199,16 +201,23 @@ final class QueueWorld {
 
   private Stats stats(DeadLetters deadLetters, BusyNeighbor neighbor) {
     List<History.Events> all = history.records().stream().map(history::of).toList();
-    return cluster.stats(
-        Map.of(
-            "deliveries", all.stream().mapToLong(it -> it.confirmedDeliveries().size()).sum(),
-            "acknowledgements", all.stream().mapToLong(it -> it.confirmedAcks().size()).sum(),
-            "redrives",
-                all.stream()
-                    .flatMap(it -> it.redrives().stream())
-                    .filter(History.Call::isConfirmed)
-                    .count(),
-            "deliveries to the neighbor", neighbor.deliveries(),
-            "dead letters", deadLetters.count()));
+    var acks = new EventCounts<>(Acknowledgement.Type.class);
+    all.forEach(it -> it.confirmedAcks().forEach(ack -> acks.count(ack.type())));
+    Stats stats =
+        cluster.stats(
+            Map.of(
+                "deliveries", all.stream().mapToLong(it -> it.confirmedDeliveries().size()).sum(),
+                "records delivered again",
+                    all.stream().filter(it -> it.confirmedDeliveries().size() > 1).count(),
+                "redrives",
+                    all.stream()
+                        .flatMap(it -> it.redrives().stream())
+                        .filter(History.Call::isConfirmed)
+                        .count(),
+                "deliveries to the neighbor", neighbor.deliveries(),
+                "dead letters", deadLetters.count()));
+    acks.byName().forEach((type, count) -> stats.others().put(type + " acknowledgements", count));
+    stats.others().remove("gap acknowledgements"); // the history has only records
+    return stats;
   }
 }

@@ -2,6 +2,7 @@ package io.dure.sim.txn;
 
 import io.dure.coordinator.ProducerRef;
 import io.dure.sim.SimRng;
+import io.dure.sim.Violation;
 import io.dure.txn.NamedPartition;
 import io.dure.txn.TxnCommand;
 import io.dure.txn.TxnResponse;
@@ -58,7 +59,11 @@ final class TxnProducer {
     if (stopped) {
       return;
     }
-    long pauseMs = rng.chance(world.frozenPerMille()) ? rng.between(100, 4_000) : rng.below(20);
+    boolean isFrozen = rng.chance(world.frozenPerMille());
+    if (isFrozen) {
+      world.count(TxnWorld.Event.PRODUCERS_FROZEN);
+    }
+    long pauseMs = isFrozen ? rng.between(100, 4_000) : rng.below(20);
     world
         .scheduler()
         .afterMs(
@@ -96,7 +101,7 @@ final class TxnProducer {
                 then(this::begin);
               }
               case CONCURRENT_TRANSACTIONS -> then(() -> init(expected));
-              default -> fenced("init: " + given.error());
+              default -> fenced("init", given.error());
             }
           } else {
             then(() -> init(expected));
@@ -163,7 +168,7 @@ final class TxnProducer {
                 abort();
               }
             }
-            default -> fenced("add: " + error);
+            default -> fenced("add", error);
           }
         });
   }
@@ -202,16 +207,16 @@ final class TxnProducer {
                 case INVALID_TXN_STATE,
                     INVALID_PRODUCER_EPOCH,
                     PRODUCER_FENCED, // clients receive it as INVALID_PRODUCER_EPOCH
-                    TRANSACTION_ABORTABLE,
-                    OUT_OF_ORDER_SEQUENCE_NUMBER ->
+                    TRANSACTION_ABORTABLE ->
                     abort();
-                default -> fenced("produce: " + response);
+                default -> fenced("produce", response.orElseThrow());
               }
             });
   }
 
   /** Aborts the transaction, because the outcome of its last request is unknown. */
   private void abort() {
+    world.count(TxnWorld.Event.ABORTS_AFTER_AN_ERROR);
     outcomeUnknown = true;
     then(() -> end(false));
   }
@@ -228,7 +233,15 @@ final class TxnProducer {
             switch (given.error()) {
               case NONE -> ended(commit, given.producer());
               case CONCURRENT_TRANSACTIONS -> then(() -> end(commit));
-              default -> fenced("end: " + given.error());
+              default -> {
+                // Unlike a real client, this one aborts before any AddPartitionsToTxn has
+                // succeeded. Kafka rejects that too.
+                if (given.error() == WireError.INVALID_TXN_STATE && !version2 && added.isEmpty()) {
+                  exit("aborted a transaction that had not begun");
+                } else {
+                  fenced("end", given.error());
+                }
+              }
             }
           } else {
             then(() -> end(commit));
@@ -246,14 +259,26 @@ final class TxnProducer {
       // Older clients bump their epoch, so that delayed requests do not become part of the next
       // transaction.
       ProducerRef expected = self;
+      world.count(TxnWorld.Event.EPOCH_BUMPS_OF_OLD_CLIENTS);
       then(() -> init(Optional.of(expected)));
     } else {
       then(this::begin);
     }
   }
 
-  private void fenced(String why) {
-    world.log(this::name, () -> "is fenced: " + why);
+  /** Ends the process after an error. Only a successor or a timeout may cause one. */
+  private void fenced(String request, WireError error) {
+    String why = request + ": " + error;
+    Violation.require(
+        error == WireError.PRODUCER_FENCED || error == WireError.INVALID_PRODUCER_EPOCH,
+        "a producer receives no fatal error",
+        () -> name + " in " + why);
+    world.count(TxnWorld.Event.PRODUCERS_FENCED);
+    exit("is fenced: " + why);
+  }
+
+  private void exit(String why) {
+    world.log(this::name, () -> why);
     stopped = true;
     world.replace(transactionalId, version2);
   }

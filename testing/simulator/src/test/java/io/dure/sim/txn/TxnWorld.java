@@ -2,6 +2,7 @@ package io.dure.sim.txn;
 
 import io.dure.base.Moment;
 import io.dure.coordinator.ProducerRef;
+import io.dure.sim.EventCounts;
 import io.dure.sim.SimRng;
 import io.dure.sim.SimScheduler;
 import io.dure.sim.Simulation.Stats;
@@ -29,6 +30,18 @@ final class TxnWorld {
   private static final int RECOVERY_PHASE_MS = 12_000;
   private static final long WALL_MS = 1_700_000_000_000L;
 
+  /** The events that the statistics count. */
+  enum Event {
+    LEADER_CHANGES,
+    COORDINATOR_CHANGES,
+    PRODUCERS_KILLED,
+    PRODUCERS_FROZEN,
+    PRODUCERS_FENCED,
+    ABORTS_AFTER_AN_ERROR,
+    EPOCH_BUMPS_OF_OLD_CLIENTS
+  }
+
+  private final EventCounts<Event> events = new EventCounts<>(Event.class);
   private final SimScheduler scheduler = new SimScheduler();
   private final SimRng rng;
   private final Trace trace;
@@ -73,6 +86,10 @@ final class TxnWorld {
 
   TxnNetwork network() {
     return network;
+  }
+
+  void count(Event event) {
+    events.count(event);
   }
 
   TxnLedger ledger() {
@@ -193,7 +210,8 @@ final class TxnWorld {
             partitions.stream().mapToLong(TxnPartition::end).sum(),
             0,
             0,
-            scheduler.nowMs());
+            scheduler.nowMs(),
+            events.byName());
     figures.others().put("transactions", ledger.transactions());
     figures.others().put("transactions committed", ledger.committed());
     return figures;
@@ -214,13 +232,16 @@ final class TxnWorld {
     }
     for (TxnPartition partition : partitions) {
       if (rng.chance(partitionFaultRate)) {
+        events.count(Event.LEADER_CHANGES);
         partition.changeLeader();
       }
     }
     if (rng.chance(coordinatorFaultRate)) {
+      events.count(Event.COORDINATOR_CHANGES);
       coordinator.changeLeader();
     }
     if (rng.chance(3)) {
+      events.count(Event.PRODUCERS_KILLED);
       rng.pick(producers).stop();
     }
   }
