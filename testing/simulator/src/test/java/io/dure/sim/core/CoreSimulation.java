@@ -23,6 +23,9 @@ public final class CoreSimulation {
           var world = new CoreWorld(kind, seed, sink);
           CoreWorld.Outcome outcome = world.run();
           var others = world.counts();
+          if (kind == CoreWorld.Kind.PARTITION) {
+            others.remove("disks restored"); // only the quorum detects an outdated disk
+          }
           others.put("voter changes", outcome.setChanges());
           return new Simulation.Stats(
               outcome.steps(),

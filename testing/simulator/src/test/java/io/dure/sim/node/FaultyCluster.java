@@ -211,9 +211,7 @@ public final class FaultyCluster {
   public Stats stats(Map<String, Long> ofWorkload) {
     RunCounts counts = world.counts();
     var others = new TreeMap<>(ofWorkload);
-    others.put("nodes killed", counts.kills);
-    others.put("power losses", counts.powerLosses);
-    others.put("freezes", counts.freezes);
+    others.putAll(counts.faults());
     others.put("disks damaged", counts.damagedDisks);
     others.put("reassignment requests", counts.reassignments);
     return new Stats(

@@ -24,17 +24,19 @@ final class FullDiskInjector {
   private final SimScheduler scheduler;
   private final SimRng rng;
   private final BiConsumer<NodeId, String> trace;
+  private final RunCounts counts;
   private boolean stopped;
-  private boolean filled;
 
   FullDiskInjector(
       Map<NodeId, SimDisk> disks,
       SimScheduler scheduler,
       SimRng rng,
+      RunCounts counts,
       BiConsumer<NodeId, String> trace) {
     this.disks = disks;
     this.scheduler = scheduler;
     this.rng = rng;
+    this.counts = counts;
     this.trace = trace;
   }
 
@@ -61,7 +63,7 @@ final class FullDiskInjector {
 
   private void fill(NodeId node) {
     SimDisk disk = disks.get(node);
-    filled = true;
+    counts.fullDisks++;
     long left = rng.below((int) RESERVE_BYTES * 5 / 4);
     disk.capacity(disk.usedBytes() + left);
     trace.accept(node, "has " + left + " bytes left on its disk");
@@ -74,7 +76,7 @@ final class FullDiskInjector {
   }
 
   boolean hasFilledAnyDisk() {
-    return filled;
+    return counts.fullDisks > 0;
   }
 
   void end() {

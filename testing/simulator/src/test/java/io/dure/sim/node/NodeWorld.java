@@ -101,7 +101,8 @@ final class NodeWorld {
     this.processes =
         new NodeProcesses(this, rng, configuration, processors, sites, founders, memoryLimits);
     this.faultInjector = new NodeFaultInjector(this, scheduler, rng.split(), faults);
-    this.fullDisks = new FullDiskInjector(disks, scheduler, new SimRng(seed ^ 0xF0115L), this::log);
+    this.fullDisks =
+        new FullDiskInjector(disks, scheduler, new SimRng(seed ^ 0xF0115L), counts, this::log);
     this.shutdowns = new ShutdownInjector(this, scheduler, new SimRng(seed ^ 0x5709L));
     this.damagedDisks =
         new DiskDamageInjector(

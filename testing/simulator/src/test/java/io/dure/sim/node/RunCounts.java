@@ -18,6 +18,7 @@ final class RunCounts {
   final EventCounts<DiskDamage> damages = new EventCounts<>(DiskDamage.class);
   final EventCounts<SimNode.DiskStall> stalls = new EventCounts<>(SimNode.DiskStall.class);
   long slowDisks;
+  long fullDisks;
   long deadStreams;
   long committed;
   long acknowledged;
@@ -57,6 +58,7 @@ final class RunCounts {
     faults.put("links blocked", blockedLinks);
     faults.put("flushes failed", failedFlushes);
     faults.put("slow disks", slowDisks);
+    faults.put("full disks", fullDisks);
     stalls.byName().forEach((kind, count) -> faults.put("disks stalled (" + kind + ")", count));
     damages.byName().forEach((kind, count) -> faults.put("disks damaged (" + kind + ")", count));
     return faults;
