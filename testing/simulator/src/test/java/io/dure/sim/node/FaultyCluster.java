@@ -118,6 +118,11 @@ public final class FaultyCluster {
     world.restores().purge(deleted);
   }
 
+  /** Allows a topic to be erased, for a workload that checks restore windows itself. */
+  public void permitErasure(TopicId topic) {
+    world.restores().permitErasure(topic);
+  }
+
   /** Returns the replication factor that survives the faults of this run. */
   public int minReplicas() {
     return world.minReplicas();

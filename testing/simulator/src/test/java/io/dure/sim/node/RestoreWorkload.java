@@ -130,6 +130,11 @@ final class RestoreWorkload {
         });
   }
 
+  /** Exempts a topic from the check of its restore window. */
+  void permitErasure(TopicId topic) {
+    purgeRequested.add(topic);
+  }
+
   /** Follows the committed metadata. Called before any node has acted on it durably. */
   void onImage(ClusterImage image) {
     if (!isEnabled() || image.endOffset() <= newest.endOffset()) {

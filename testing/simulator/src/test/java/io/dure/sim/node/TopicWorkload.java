@@ -265,7 +265,7 @@ final class TopicWorkload {
     List<NodeId> left = new ArrayList<>(world.nodes());
     List<NodeId> some = new ArrayList<>();
     int count = Math.max(damagedDisks.minReplicas(), 1 + rng.below(world.nodes().size()));
-    while (some.size() < count) {
+    while (some.size() < count && !left.isEmpty()) {
       some.add(left.remove(rng.below(left.size())));
     }
     return some;
