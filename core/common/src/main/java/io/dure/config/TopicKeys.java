@@ -56,7 +56,7 @@ public final class TopicKeys {
       KEYS.topic("compression.gzip.level", int32(-1, 9), -1)
           .synonym("compression.gzip.level")
           .with(MIRRORED_IF_SET)
-          .text("The level for compression.type=gzip.");
+          .text("The level for compression.type=gzip. Level 0 has the effect of 1.");
   public static final Setting<Integer> COMPRESSION_LZ4_LEVEL =
       KEYS.topic("compression.lz4.level", int32(1, 17), 9)
           .synonym("compression.lz4.level")

@@ -114,6 +114,7 @@ class RecordValidatorTest {
   @ParameterizedTest
   @CsvSource({
     "gzip, compression.gzip.level, 1, 9",
+    "gzip, compression.gzip.level, 0, 9",
     "lz4, compression.lz4.level, 1, 17",
     "zstd, compression.zstd.level, -50, 19"
   })

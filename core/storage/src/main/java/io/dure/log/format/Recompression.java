@@ -71,7 +71,8 @@ public final class Recompression {
   private static Compression compression(Target target) {
     return switch (target.codec()) {
       case 0 -> Compression.NONE;
-      case 1 -> Compression.gzip().level(target.level()).build();
+      // Dure has always accepted level 0, which the library rejects.
+      case 1 -> Compression.gzip().level(target.level() == 0 ? 1 : target.level()).build();
       case 2 -> Compression.snappy().build();
       case 3 -> Compression.lz4().level(target.level()).build();
       default -> Compression.zstd().level(target.level()).build();
