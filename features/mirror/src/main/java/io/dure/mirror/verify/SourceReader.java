@@ -22,8 +22,11 @@ record SourceReader(
     int index,
     SourceMetadata.Leader leader) {
 
+  private static final long THROTTLED_RETRY_MS = 100;
+
   /**
-   * Fetches once, without waiting for records.
+   * Fetches without waiting for records. A throttled fetch is repeated until the request timeout,
+   * because a comparison that began again would exhaust the quota at the same point.
    *
    * @param lastEpoch the source's epoch of the batch before {@code offset}, or -1
    */
@@ -34,20 +37,44 @@ record SourceReader(
       boolean readCommitted,
       Consumer<FetchResponseData.PartitionData> onData,
       Consumer<String> onFailure) {
+    var position = new FetchQuery.Position(topic.sourceId(), offset, lastEpoch, leader.epoch());
+    long deadlineMs = services.cluster().nowMs() + services.timing().requestTimeoutMs();
+    send(
+        new FetchQuery(Map.of(partition(), position), maxBytes, readCommitted),
+        deadlineMs,
+        onData,
+        onFailure);
+  }
+
+  private SourcePartition partition() {
+    return new SourcePartition(topic.name(), index);
+  }
+
+  private void send(
+      FetchQuery query,
+      long deadlineMs,
+      Consumer<FetchResponseData.PartitionData> onData,
+      Consumer<String> onFailure) {
     Optional<MirrorImage> current = services.cluster().image().mirrors().mirror(mirror.id());
     if (current.isEmpty()) {
       onFailure.accept("The mirror was deleted.");
       return;
     }
-    var partition = new SourcePartition(topic.name(), index);
-    var position = new FetchQuery.Position(topic.sourceId(), offset, lastEpoch, leader.epoch());
-    new FetchQuery(Map.of(partition, position), maxBytes, readCommitted)
-        .send(
-            services,
-            services.sources().of(current.get()),
-            leader.endpoint(),
-            result ->
-                result.handle(all -> onResponse(all.get(partition), onData, onFailure), onFailure));
+    Consumer<Map<SourcePartition, FetchResponseData.PartitionData>> onPartitions =
+        all -> {
+          if (all.isEmpty() && services.cluster().nowMs() < deadlineMs) {
+            services
+                .home()
+                .schedule(THROTTLED_RETRY_MS, () -> send(query, deadlineMs, onData, onFailure));
+          } else {
+            onResponse(all.get(partition()), onData, onFailure);
+          }
+        };
+    query.send(
+        services,
+        services.sources().of(current.get()),
+        leader.endpoint(),
+        result -> result.handle(onPartitions, onFailure));
   }
 
   /** Passes the partition on unless it has an error other than OFFSET_OUT_OF_RANGE. */
@@ -56,7 +83,8 @@ record SourceReader(
       Consumer<FetchResponseData.PartitionData> onData,
       Consumer<String> onFailure) {
     if (data == null) {
-      onFailure.accept("The source omitted the partition, as it does when it throttles a client.");
+      onFailure.accept(
+          "The source omitted the partition, as it does when it throttles a client. Raise the quota of the mirror's user or of the client ID dure-mirror on the source.");
     } else if (data.errorCode() == 0 || data.errorCode() == WireError.OFFSET_OUT_OF_RANGE.code()) {
       onData.accept(data);
     } else {

@@ -79,6 +79,27 @@ class CopiersTest {
   }
 
   @Test
+  void comparisonContinuesAfterThrottledResponses() {
+    node.throttled = true;
+    node.loop.schedule(3_000, () -> node.throttled = false);
+
+    Verification result = node.verify("a", () -> {});
+
+    assertThat(result.state()).isEqualTo(Verification.State.EQUAL);
+    assertThat(result.records()).isEqualTo(3);
+  }
+
+  @Test
+  void comparisonFailsIfTheSourceThrottlesEveryFetch() {
+    node.throttled = true;
+
+    Verification result = node.verify("a", () -> {});
+
+    assertThat(result.state()).isEqualTo(Verification.State.FAILED);
+    assertThat(result.detail()).contains("Raise the quota");
+  }
+
+  @Test
   void throttledResponseConfirmsNothing() {
     node.throttled = true;
     b.write("k=0");
