@@ -182,6 +182,7 @@ final class DiskStalls {
   }
 
   private void stall(NodeId node) {
+    resume();
     SimNode.DiskStall kind = rng.pick(List.of(SimNode.DiskStall.values()));
     world.log(node, "its disk stalls: " + kind);
     world.counts().stalls.count(kind);

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -62,6 +63,23 @@ public final class FaultyCluster {
    */
   public FaultyCluster(SimScheduler scheduler, long seed, Trace.Sink sink, OptionalInt nodeCount) {
     world = new NodeWorld(scheduler, seed, sink, Map.of(), nodeCount, NodeFaults::pick);
+  }
+
+  private FaultyCluster(NodeWorld world) {
+    this.world = world;
+  }
+
+  /**
+   * Creates a cheap cluster with production timeouts, whose only faults are the requested crashes.
+   */
+  public static FaultyCluster calm(
+      SimScheduler scheduler, long seed, Trace.Sink sink, int nodeCount) {
+    var world =
+        new NodeWorld(
+            scheduler, seed, sink, Map.of(), OptionalInt.of(nodeCount), _ -> NodeFaults.NONE);
+    world.skipReplicaChecks();
+    world.addresses().settle();
+    return new FaultyCluster(world);
   }
 
   /** Adds startup settings, by key, for the processes that start from now on. */
@@ -165,6 +183,42 @@ public final class FaultyCluster {
         .forEach(node -> world.processes().bringDown(node, true));
     nodes().forEach(world.processes()::bringUp);
     awaitServing();
+  }
+
+  /** Begins a phase with faults, which lasts while the caller advances the time. */
+  public void beginFaults() {
+    world.beginFaults(partitions);
+  }
+
+  /** Ends the faults, and requests the return of drained brokers until that is confirmed. */
+  public void endFaults(Runnable done) {
+    world.endFaults();
+    returnBrokers(new AtomicBoolean(), done);
+  }
+
+  private void returnBrokers(AtomicBoolean isConfirmed, Runnable done) {
+    if (isConfirmed.get()) {
+      done.run();
+      return;
+    }
+    world.topics().setBrokerStates("", "", () -> isConfirmed.set(true));
+    scheduler().afterMs(100, () -> returnBrokers(isConfirmed, done));
+  }
+
+  /** Kills, powers off or freezes a running node for a random time. */
+  public void crash(NodeId node) {
+    world.crash(node);
+  }
+
+  /** Kills all nodes permanently. */
+  public void destroy() {
+    world.processes().destroy();
+    world.endFaults();
+  }
+
+  /** Returns how often each kind of fault has occurred. */
+  public Map<String, Long> faultCounts() {
+    return world.counts().faults();
   }
 
   /** Kills the process of a node, if it has one, and starts another after this time. */

@@ -41,10 +41,10 @@ final class NodeFaultInjector {
 
   private void beginFailures(int uptimeFactor) {
     stopped = false;
-    every(uptimeFactor * faults.killMs(), () -> bringDown(false));
-    every(uptimeFactor * faults.powerLossMs(), () -> bringDown(true));
+    every(uptimeFactor * faults.killMs(), () -> bringDown(randomNode(), false));
+    every(uptimeFactor * faults.powerLossMs(), () -> bringDown(randomNode(), true));
     every(uptimeFactor * faults.blackoutMs(), this::blackOut);
-    every(faults.freezeMs(), this::freeze);
+    every(faults.freezeMs(), () -> freeze(randomNode()));
     every(faults.partitionMs(), this::blockLink);
     every(faults.breakMs(), () -> world.links().breakStream(randomNode(), randomNode()));
     // A dead stream lasts for seconds, so many runs have none.
@@ -84,8 +84,15 @@ final class NodeFaultInjector {
     return Math.min(300, faults.maxFaultMs());
   }
 
-  private void bringDown(boolean power) {
-    NodeId node = randomNode();
+  void crash(NodeId node) {
+    if (rng.below(3) == 0) {
+      freeze(node);
+    } else {
+      bringDown(node, rng.below(2) == 0);
+    }
+  }
+
+  private void bringDown(NodeId node, boolean power) {
     if (world.cluster().isUp(node)) {
       world.processes().bringDown(node, power);
       restartLater(node);
@@ -117,8 +124,7 @@ final class NodeFaultInjector {
         });
   }
 
-  private void freeze() {
-    NodeId node = randomNode();
+  private void freeze(NodeId node) {
     if (world.cluster().isUp(node) && !world.cluster().sim(node).isFrozen()) {
       SimNode frozen = world.cluster().sim(node);
       world.processes().freeze(node);

@@ -13,6 +13,7 @@ import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
 import io.dure.sim.SimScheduler;
+import io.dure.sim.Violation;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -194,6 +195,10 @@ final class NodeProcesses {
   }
 
   private void onFatalError(NodeId node) {
+    Violation.require(
+        !world.faults().equals(NodeFaults.NONE),
+        "no node stops without a disk fault",
+        node::toString);
     if (world.damagedDisks().isDamaged(node)) {
       world.counts().damagedStops++;
     } else {

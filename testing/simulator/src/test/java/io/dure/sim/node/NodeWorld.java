@@ -315,6 +315,10 @@ final class NodeWorld {
     return faultsEnded;
   }
 
+  void crash(NodeId node) {
+    faultInjector.crash(node);
+  }
+
   void restartLater(NodeId node) {
     faultInjector.restartLater(node);
   }
