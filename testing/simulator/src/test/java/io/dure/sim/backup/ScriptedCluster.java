@@ -160,6 +160,12 @@ final class ScriptedCluster {
     admin.execute(
         new Command.AlterConfigs(
             List.of(new Command.Alteration(target, false, List.of(change))), false));
+    long end = image().endOffset();
+    await(
+        "the new setting on all brokers",
+        () ->
+            cluster.alive().stream()
+                .allMatch(it -> it.isFrozen() || it.node().image().endOffset() >= end));
   }
 
   /** Reorders the replicas of a topic, and makes the first its leader. */

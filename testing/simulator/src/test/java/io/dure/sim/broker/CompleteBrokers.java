@@ -97,6 +97,7 @@ public final class CompleteBrokers {
   private final Map<String, Connections> clients = new HashMap<>();
   private final Map<NodeId, Broker> brokers = new TreeMap<>();
   private final Map<PartitionId, Leadership> newest = new HashMap<>();
+  long throttledResponses;
   private boolean keepsEpochs;
   private FaultyStore store;
   private Supplier<ScratchFiles> scratch = MemoryScratch::new;
@@ -246,7 +247,12 @@ public final class CompleteBrokers {
 
   /** Returns the connections of a user, whose name is also its client ID. */
   public Connections as(String user) {
-    return clients.computeIfAbsent(user, _ -> new Connections(this, rng.split(), user));
+    return clients.computeIfAbsent(user, this::connect);
+  }
+
+  /** Returns the connections of a further client of a user. */
+  public Connections connect(String user) {
+    return new Connections(this, rng.split(), user);
   }
 
   /** Sends a Kafka request as the administrator. */
@@ -261,6 +267,6 @@ public final class CompleteBrokers {
   }
 
   public long throttledResponses() {
-    return clients.values().stream().mapToLong(Connections::throttledResponses).sum();
+    return throttledResponses;
   }
 }

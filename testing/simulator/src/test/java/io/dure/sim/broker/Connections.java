@@ -9,6 +9,7 @@ import io.dure.rpc.AdminRequest;
 import io.dure.rpc.RequestCodec;
 import io.dure.runtime.loop.Async;
 import io.dure.sim.SimLoop;
+import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
 import io.dure.sim.Violation;
 import io.dure.sim.broker.CompleteBrokers.Broker;
@@ -22,9 +23,11 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.ApiMessageType;
@@ -43,18 +46,21 @@ public final class Connections {
   /** A longer delay would exceed the timeout of the request. */
   private static final long MAX_THROTTLE_MS = 300;
 
+  /** The failure of a request that has timed out, and that a broker may still handle. */
+  public static final String NO_RESPONSE = "no response";
+
   private static final long TIMEOUT_MS = 1_200;
   private static final InetSocketAddress ADDRESS =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
 
-  /** The error response to an admin request. */
+  /** The error response to a request. */
   public static final class Rejection extends StepException {
     private static final long serialVersionUID = 1;
 
     public final Errors error;
 
-    private Rejection(Errors error, String message) {
-      super(error + ": " + message);
+    Rejection(Errors error, String message) {
+      super(message.isEmpty() ? error.name() : error + ": " + message);
       this.error = error;
     }
   }
@@ -63,10 +69,10 @@ public final class Connections {
   private final SimRng rng;
   private final String user;
 
-  /** The transactional IDs for which an InitProducerId request may still be waiting in a broker. */
-  final Set<String> unansweredInits = new HashSet<>();
+  /** For each transactional ID, the InitProducerId requests that may still take effect. */
+  final Map<String, Integer> unansweredInits = new HashMap<>();
 
-  private long throttledResponses;
+  private final Map<SimNode, Connection> open = new LinkedHashMap<>();
 
   Connections(CompleteBrokers brokers, SimRng rng, String user) {
     this.brokers = brokers;
@@ -74,8 +80,9 @@ public final class Connections {
     this.user = user;
   }
 
-  long throttledResponses() {
-    return throttledResponses;
+  /** Closes all connections, as a client does when it exits. The next request opens a new one. */
+  public void disconnect() {
+    List.copyOf(open.values()).forEach(Connection::close);
   }
 
   /** Sends a Kafka request. The step fails without a broker, or after a timeout. */
@@ -106,8 +113,8 @@ public final class Connections {
                       broker.sim().endpoint(),
                       "User:" + user,
                       ClientSoftware.UNKNOWN,
-                      exchange,
-                      loopOf(broker),
+                      exchange.connection,
+                      exchange.connection.loop,
                       sizeBytes);
               broker.handlers().dispatcher().dispatch(call, exchange);
             })
@@ -130,8 +137,8 @@ public final class Connections {
                       broker.sim().endpoint(),
                       "User:" + user,
                       ClientSoftware.UNKNOWN,
-                      exchange,
-                      loopOf(broker),
+                      exchange.connection,
+                      exchange.connection.loop,
                       body.remaining());
               broker.handlers().dispatcher().dispatchAdmin(call, exchange);
             })
@@ -144,29 +151,30 @@ public final class Connections {
         });
   }
 
-  private SimLoop loopOf(Broker broker) {
-    return broker.sim().loopOf(user.hashCode());
-  }
-
   private Async<Object> exchange(
       Optional<Broker> to, long timeoutMs, short version, BiConsumer<Broker, Exchange> send) {
     return (done, failed) -> {
-      var exchange = new Exchange(to, version, result -> result.run(done, failed));
-      brokers.scheduler.afterMs(to.isPresent() ? timeoutMs : 0, () -> exchange.fail("no response"));
-      to.ifPresent(broker -> loopOf(broker).execute(() -> send.accept(broker, exchange)));
+      if (to.isEmpty()) {
+        brokers.scheduler.afterMs(1, () -> failed.accept(new StepException("no broker")));
+        return;
+      }
+      Connection connection = open.computeIfAbsent(to.get().sim(), Connection::new);
+      var exchange = new Exchange(connection, version, result -> result.run(done, failed));
+      brokers.scheduler.afterMs(timeoutMs, () -> exchange.fail(NO_RESPONSE));
+      connection.loop.execute(() -> send.accept(to.get(), exchange));
     };
   }
 
-  /** The connection, as the handler of one request sees it. */
-  private final class Exchange implements Responder.Admin, ConnectionSignals {
-    private final Optional<Broker> broker;
+  /** One request that waits for its response. */
+  private final class Exchange implements Responder.Admin {
+    private final Connection connection;
     private final short version;
     private final Consumer<Async<Object>> client;
-    private long throttleMs;
+
     private boolean isComplete;
 
-    Exchange(Optional<Broker> broker, short version, Consumer<Async<Object>> client) {
-      this.broker = broker;
+    Exchange(Connection connection, short version, Consumer<Async<Object>> client) {
+      this.connection = connection;
       this.version = version;
       this.client = client;
     }
@@ -179,6 +187,9 @@ public final class Connections {
     }
 
     void fail(String reason) {
+      if (!isComplete) {
+        connection.close();
+      }
       complete(Async.failure(new StepException(reason)));
     }
 
@@ -186,11 +197,12 @@ public final class Connections {
     public void respond(ApiMessage response) {
       try {
         ApiMessage received = SentResponses.received(response, version);
-        throttledResponses += throttleMs > 0 ? 1 : 0;
+        long throttleMs = connection.takeThrottleMs();
+        brokers.throttledResponses += throttleMs > 0 ? 1 : 0;
         brokers.scheduler.afterMs(
             Math.min(throttleMs, MAX_THROTTLE_MS),
             () -> {
-              if (!broker.orElseThrow().sim().isDead()) {
+              if (!connection.process.isDead()) {
                 complete(Async.of(received));
               }
             });
@@ -219,6 +231,35 @@ public final class Connections {
       Violation.require(!reason.contains("handler for"), "every request is handled", () -> reason);
       fail(reason);
     }
+  }
+
+  /** A connection to one process, as its handlers see it. */
+  private final class Connection implements ConnectionSignals {
+    private final SimNode process;
+    private final SimLoop loop;
+    private final Map<String, Runnable> closeListeners = new LinkedHashMap<>();
+    private long throttleMs;
+    private boolean isClosed;
+
+    Connection(SimNode process) {
+      this.process = process;
+      loop = process.loopOf(user.hashCode());
+    }
+
+    void close() {
+      if (open.remove(process, this)) {
+        loop.execute(() -> {
+          isClosed = true;
+          closeListeners.values().forEach(Runnable::run);
+        });
+      }
+    }
+
+    long takeThrottleMs() {
+      long taken = throttleMs;
+      throttleMs = 0;
+      return taken;
+    }
 
     @Override
     public long pause(long ms) {
@@ -227,7 +268,13 @@ public final class Connections {
     }
 
     @Override
-    public void whenClosed(String name, Runnable then) {}
+    public void whenClosed(String name, Runnable then) {
+      if (isClosed) {
+        then.run();
+      } else {
+        closeListeners.put(name, then);
+      }
+    }
 
     @Override
     public void whenAwaited(Runnable then) {}

@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.dure.sim.Seeds;
+import io.dure.sim.Simulation;
 import io.dure.sim.Trace;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -23,14 +22,17 @@ class CombinedSimulationTest {
   void featuresKeepTheirGuaranteesForEverySeed() {
     List<Long> seeds =
         Seeds.fromProperties(SOAK_SEEDS).limit(Seeds.scaled(SOAK_SEEDS)).boxed().toList();
-    Map<String, Long> reached = new TreeMap<>();
+    List<Simulation.Stats> runs = new ArrayList<>();
     for (long seed : seeds) {
-      assertThatCode(() -> reached.putAll(simulation.run(seed, Trace.DISCARD).others()))
+      assertThatCode(() -> runs.add(simulation.run(seed, Trace.DISCARD)))
           .as("./dev sim --level combined --seed %d", seed)
           .doesNotThrowAnyException();
     }
     if (seeds.size() >= SOAK_SEEDS) {
-      assertThat(Coverage.missing(reached)).as("the missing pairs and cases").isEmpty();
+      assertThat(
+              runs.stream().reduce(Simulation.Stats.NONE, Simulation.Stats::plus).neverOccurred())
+          .as("the missing pairs and cases")
+          .isEmpty();
     }
   }
 

@@ -1,16 +1,21 @@
 package io.dure.sim.combined;
 
+import static io.dure.config.Feature.DURE_VERSION;
+
 import io.dure.sim.SimScheduler;
 import io.dure.sim.Simulation;
 import io.dure.sim.Trace;
 import io.dure.sim.Violation;
+import io.dure.sim.node.FaultyCluster;
 import io.dure.sim.queue.History;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * One run. The applications use the features of its {@link Profile}, and follow its moves from
@@ -24,7 +29,8 @@ final class CombinedWorld {
   private final Profile profile;
   private final Deque<Move> moves;
   private final Model model;
-  private int sites;
+  private final List<Site> sites = new ArrayList<>();
+  private int level;
   private Workload workload;
   private Optional<Standby> standby = Optional.empty();
   private boolean acceptsDeadLetters = true;
@@ -36,20 +42,46 @@ final class CombinedWorld {
     run = Run.of(seed, sink);
     profile = run.profile();
     moves = new ArrayDeque<>(profile.moves());
+    level = profile.initialLevel();
     Site first = newSite(Optional.empty());
     model = new Model(run, first);
     workload = new Workload(run, first, model);
   }
 
-  /** Most clusters have one broker, which costs much less, unless a reassignment needs three. */
   private Site newSite(Optional<Site> source) {
+    String name = String.valueOf((char) ('A' + sites.size()));
+    Trace.Sink sink =
+        run.sink().equals(Trace.DISCARD)
+            ? Trace.DISCARD
+            : line -> run.sink().line(line + " in " + name);
+    FaultyCluster cluster =
+        profile.hasFaults()
+            ? faultyCluster(sink)
+            : FaultyCluster.calm(run.scheduler(), run.rng().nextLong(), sink, nodeCount(source));
+    cluster.beginAtLevel(level);
+    sites.add(new Site(run, name, cluster, source));
+    return sites.getLast();
+  }
+
+  /** Damaged disks need three replicas, which a topic from an earlier cluster may not have. */
+  private FaultyCluster faultyCluster(Trace.Sink sink) {
+    var cluster =
+        new FaultyCluster(run.scheduler(), run.rng().nextLong(), sink, OptionalInt.empty());
+    if (run.rng().chance(500)
+        || sites.stream().anyMatch(it -> it.cluster.minReplicas() < cluster.minReplicas())) {
+      cluster.skipReplicaChecks();
+    }
+    return cluster;
+  }
+
+  /** Most clusters have one broker, which costs much less, unless a reassignment needs three. */
+  private int nodeCount(Optional<Site> source) {
     boolean reassigns =
         moves.stream()
             .skip(source.isPresent() ? indexOfSwitch() + 1 : 0)
             .takeWhile(it -> !it.changesCluster())
             .anyMatch(Move.REASSIGNMENT::equals);
-    int nodes = reassigns || run.rng().chance(350) ? 3 : 1;
-    return new Site(run, String.valueOf((char) ('A' + sites++)), nodes, source);
+    return reassigns || run.rng().chance(200) ? 3 : 1;
   }
 
   private long indexOfSwitch() {
@@ -63,6 +95,7 @@ final class CombinedWorld {
       Move next = moves.stream().filter(Move::changesCluster).findFirst().orElse(Move.RESTORE);
       if (standby.isEmpty()
           && next.needsStandby()
+          && level > 1
           && (moves.getFirst() == next || run.rng().chance(500))) {
         standby = Optional.of(new Standby(run, newSite(Optional.of(workload.site)), workload.site));
         // The standby's queue can be given only a topic that accepts dead letters.
@@ -75,6 +108,7 @@ final class CombinedWorld {
       run.pause(100, 500);
     }
     finish();
+    sites.forEach(run.coverage()::count);
     SimScheduler scheduler = run.scheduler();
     long committed =
         profile.partitions().stream().mapToLong(it -> model.records.log(it).end()).sum();
@@ -86,6 +120,7 @@ final class CombinedWorld {
     Site site = workload.site;
     site.start();
     new Operator(run, site).setUp();
+    site.awaitHealthy();
     arrivedMs = run.wallMs();
     if (profile.queue().deliversLater()) {
       var jobs = new Partition(Profile.JOBS, 0);
@@ -130,6 +165,8 @@ final class CombinedWorld {
     var local = new LocalMoves(run, workload, model);
     switch (move) {
       case CRASH -> local.crash();
+      case FAULTS -> injectFaults();
+      case FINALIZATION -> finalizeUpgrade();
       case REASSIGNMENT -> local.reassign();
       case UNDELETION -> local.undelete();
       case OUTAGE -> {
@@ -150,8 +187,30 @@ final class CombinedWorld {
     }
   }
 
+  private List<Site> runningSites() {
+    return Stream.concat(Stream.of(workload.site), standby.stream().map(it -> it.site)).toList();
+  }
+
+  private void injectFaults() {
+    runningSites().forEach(Site::awaitHealthy);
+    runningSites().forEach(it -> it.injectFaults(run.rng().between(1_000, 3_500)));
+    runningSites().forEach(Site::awaitHealthy);
+    run.coverage().count(Move.FAULTS);
+  }
+
+  private void finalizeUpgrade() {
+    for (Site site : runningSites()) {
+      site.mayFailWithin(20);
+      site.finalizeUpgrade();
+      run.await(site.name + " is finalized", site::isFinalized);
+    }
+    level = DURE_VERSION.max();
+    run.coverage().count(Move.FINALIZATION);
+  }
+
   /** Restarts the applications in another cluster. */
   private void arrive(Move move, Site target, Cut cut) {
+    target.awaitHealthy();
     model.move(target, cut);
     standby = Optional.empty();
     workload = new Workload(run, target, model);

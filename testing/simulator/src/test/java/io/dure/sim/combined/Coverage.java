@@ -24,10 +24,14 @@ final class Coverage {
     OFFLOADED_STANDBYS,
     GROUPS_DELETED_ON_THE_SOURCE,
     RECORDS_LOST_IN_A_MOVE,
+    RESTORES_BESIDE_A_TOPIC,
     REJECTED_COMBINATIONS
   }
 
   private static final String PAIR = " + ";
+  private static final String UNDER = " under ";
+  private static final List<String> FEATURES =
+      Stream.of(Feature.values()).map(Coverage::label).toList();
   private static final List<String> SUBJECTS =
       Stream.<Enum<?>>concat(Stream.of(Feature.values()), Stream.of(Move.values()))
           .map(Coverage::label)
@@ -35,6 +39,7 @@ final class Coverage {
 
   private final Set<String> subjects = new HashSet<>();
   private final SortedMap<String, Long> cases = new TreeMap<>();
+  private final Map<String, Long> faults = new TreeMap<>();
 
   void count(Feature feature) {
     subjects.add(label(feature));
@@ -48,13 +53,33 @@ final class Coverage {
     cases.merge(label(reached), 1L, Long::sum);
   }
 
+  /** Counts the faults and throttled responses of a cluster, at the end of the run. */
+  void count(Site site) {
+    // The variants of a fault, which follow its name in parentheses, count as one kind.
+    site.cluster
+        .faultCounts()
+        .forEach((name, count) -> faults.merge(name.replaceFirst(" [(].*", ""), count, Long::sum));
+    if (site.brokers.throttledResponses() > 0) {
+      count(Feature.QUOTAS);
+    }
+  }
+
   private static String label(Enum<?> value) {
     return value.name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 
-  /** Returns the cases, and 1 for each pair of the features and moves that have occurred. */
+  /**
+   * Returns all cases, and 0 or 1 for each pair of features and moves, and of a feature and a
+   * fault.
+   */
   SortedMap<String, Long> counts() {
     SortedMap<String, Long> counts = new TreeMap<>(cases);
+    Stream.of(Case.values()).forEach(it -> counts.putIfAbsent(label(it), 0L));
+    for (String feature : FEATURES) {
+      faults.forEach((fault, count) ->
+          counts.put(feature + UNDER + fault, subjects.contains(feature) && count > 0 ? 1L : 0L));
+    }
+    pairsOf(SUBJECTS).forEach(it -> counts.put(it, 0L));
     pairsOf(SUBJECTS.stream().filter(subjects::contains).toList())
         .forEach(it -> counts.put(it, 1L));
     return counts;
@@ -70,16 +95,9 @@ final class Coverage {
     return pairs;
   }
 
-  /** Returns the pairs and cases that are not in the counts of some runs. */
-  static List<String> missing(Map<String, Long> counts) {
-    return Stream.concat(pairsOf(SUBJECTS).stream(), Stream.of(Case.values()).map(Coverage::label))
-        .filter(it -> !counts.containsKey(it))
-        .toList();
-  }
-
   static SortedMap<String, Long> withoutPairs(Map<String, Long> counts) {
     SortedMap<String, Long> others = new TreeMap<>(counts);
-    others.keySet().removeIf(it -> it.contains(PAIR));
+    others.keySet().removeIf(it -> it.contains(PAIR) || it.contains(UNDER));
     return others;
   }
 
@@ -97,11 +115,23 @@ final class Coverage {
       lines.add(line.toString());
     }
     lines.add("rejected for the same topic: compaction + tiering, compaction + delivery times");
-    List<String> missing = missing(counts);
-    lines.add(
-        missing.isEmpty()
-            ? "all %d pairs and all cases have occurred".formatted(pairsOf(SUBJECTS).size())
-            : "missing: " + String.join(", ", missing));
+    lines.addAll(faultTable(counts));
+    return lines;
+  }
+
+  private static List<String> faultTable(Map<String, Long> counts) {
+    var header = new StringBuilder("%-30s".formatted("seeds with"));
+    FEATURES.forEach(it -> header.append(" %6.6s".formatted(it)));
+    List<String> lines = new ArrayList<>(List.of(header.toString()));
+    String prefix = FEATURES.getFirst() + UNDER;
+    for (String key : counts.keySet()) {
+      if (key.startsWith(prefix)) {
+        String fault = key.substring(prefix.length());
+        var line = new StringBuilder("%-30s".formatted(fault));
+        FEATURES.forEach(it -> line.append(" %6d".formatted(counts.get(it + UNDER + fault))));
+        lines.add(line.toString());
+      }
+    }
     return lines;
   }
 }

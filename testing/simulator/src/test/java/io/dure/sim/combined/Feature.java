@@ -17,5 +17,7 @@ enum Feature {
   /** Counts when a restore point has records. */
   BACKUPS,
   /** Counts when a standby has copied records. */
-  MIRRORS
+  MIRRORS,
+  /** Counts when a request of a user without the permission is denied. */
+  PERMISSIONS
 }

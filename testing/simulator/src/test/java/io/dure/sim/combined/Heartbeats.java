@@ -1,5 +1,6 @@
 package io.dure.sim.combined;
 
+import io.dure.base.StepException;
 import io.dure.sim.broker.Client;
 import io.dure.wire.WireError;
 
@@ -20,5 +21,13 @@ final class Heartbeats {
   /** Fails the current step unless the member has left. */
   static void requireLeft(short error) {
     Client.require(isExpelled(error) ? 0 : error);
+  }
+
+  /** Fails the current step unless a heartbeat has succeeded. */
+  static void require(short error) {
+    if (isExpelled(error)) {
+      throw new StepException("the member is expelled");
+    }
+    Client.require(error);
   }
 }

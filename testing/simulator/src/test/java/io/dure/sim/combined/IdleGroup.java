@@ -8,7 +8,7 @@ import org.apache.kafka.common.message.DeleteGroupsResponseData;
 
 /** A group without members, whose offset is read only in the next cluster. */
 record IdleGroup(Run run, Site site, Model model) {
-  private static final String GROUP = "archive";
+  static final String GROUP = "archive";
   private static final Partition PARTITION = new Partition(Profile.JOBS, 0);
 
   /** Commits the end of the log. */
@@ -18,7 +18,7 @@ record IdleGroup(Run run, Site site, Model model) {
     run.retry(
         "the idle group commits",
         () ->
-            new Client(site.brokers)
+            new Client(site.brokers.as(Users.ARCHIVER))
                 .commitOffset(GROUP, PARTITION.topic(), PARTITION.index(), offset));
     commit.confirm();
   }
@@ -29,6 +29,7 @@ record IdleGroup(Run run, Site site, Model model) {
         "the idle group is deleted",
         () ->
             site.brokers
+                .as(Users.ARCHIVER)
                 .<DeleteGroupsResponseData>call(
                     site.brokers.coordinatorOf(InternalTopics.OFFSETS, GROUP), 2, request)
                 .accept(it -> Heartbeats.requireLeft(it.results().iterator().next().errorCode())));
@@ -40,7 +41,8 @@ record IdleGroup(Run run, Site site, Model model) {
         run.retry(
             "the idle group's offset is read",
             () ->
-                new Client(site.brokers).fetchOffset(GROUP, PARTITION.topic(), PARTITION.index()));
+                new Client(site.brokers.as(Users.ARCHIVER))
+                    .fetchOffset(GROUP, PARTITION.topic(), PARTITION.index()));
     model.offsets.check(GROUP, PARTITION, offset);
   }
 }

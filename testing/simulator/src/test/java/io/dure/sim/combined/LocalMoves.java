@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /** The moves within one cluster, during which the applications keep running. */
 record LocalMoves(Run run, Workload workload, Model model) {
@@ -27,22 +28,26 @@ record LocalMoves(Run run, Workload workload, Model model) {
 
   void crash() {
     site().awaitHealthy();
-    site().crash(site().awaitLeader(run.rng().pick(run.profile().partitions())));
+    site().cluster.crash(site().awaitLeader(run.rng().pick(run.profile().partitions())));
     site().mayCrashWithin(500);
     site().awaitHealthy();
     run.coverage().count(Move.CRASH);
   }
 
-  /** Moves a partition off its leader, to one or two other brokers, and sometimes back to all. */
+  /** Moves a partition off its leader, to other brokers, and sometimes back to all. */
   void reassign() {
     if (site().nodes().size() == 1) {
       return;
     }
-    site().mayCrashWithin(300);
+    site().mayFailWithin(300);
     Partition partition = run.rng().pick(run.profile().partitions());
     List<NodeId> others = new ArrayList<>(site().nodes());
     others.remove(site().awaitLeader(partition));
-    reassign(partition, others.subList(run.rng().below(others.size()), others.size()));
+    int count = Math.max(site().cluster.minReplicas(), 1 + run.rng().below(others.size()));
+    // Damaged disks can require so many replicas that the leader only becomes the last one.
+    reassign(
+        partition,
+        Stream.concat(others.stream(), site().nodes().stream()).distinct().limit(count).toList());
     if (run.rng().chance(700)) {
       run.pause(0, 300);
       reassign(partition, site().nodes());
@@ -65,6 +70,8 @@ record LocalMoves(Run run, Workload workload, Model model) {
 
   /** A streams group would create its changelog again, so that is not deleted. */
   void undelete() {
+    site().awaitHealthy(); // a full disk would erase the topic
+
     String name =
         run.rng()
             .pick(
@@ -84,7 +91,7 @@ record LocalMoves(Run run, Workload workload, Model model) {
     run.retry(
         "the deletion of " + name + " is undone",
         () ->
-            site().image().topic(id).isPresent()
+            site().clientImage().topic(id).isPresent()
                 ? Async.DONE
                 : site().brokers.call(new AdminRequest.RestoreTopic(id, name)).accept(_ -> {}));
     run.await(
@@ -118,7 +125,7 @@ record LocalMoves(Run run, Workload workload, Model model) {
     NodeId leader = site().awaitLeader(jobs);
     site().log(() -> "loses its store");
     site().store.setFaults(new FaultyStore.Faults(1_000, 0, 0, 0, 2, 0));
-    site().restart(leader);
+    site().cluster.restart(leader, run.rng().between(10, 500));
     dead.ifPresent(workload.redrives::redriveDead);
     run.await("the delayed record is due", () -> run.scheduler().nowMs() > dueMs);
     String value =

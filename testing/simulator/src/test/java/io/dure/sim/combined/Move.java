@@ -4,6 +4,10 @@ package io.dure.sim.combined;
 enum Move {
   /** The leader of a partition is killed, loses power or freezes. */
   CRASH,
+  /** All faults of the network, the processes and the disks occur, also in a standby. */
+  FAULTS,
+  /** The clusters, which have begun at an earlier {@code dure.version}, get the highest. */
+  FINALIZATION,
   REASSIGNMENT,
   /** A topic is deleted, and the deletion is undone. */
   UNDELETION,

@@ -4,12 +4,17 @@ import static io.dure.sim.Violation.require;
 
 import io.dure.base.TopicId;
 import io.dure.broker.request.InternalTopics;
+import io.dure.config.Scope;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.TopicNames;
-import io.dure.metadata.ConfigResource;
 import io.dure.metadata.QuotaEntity;
+import io.dure.runtime.loop.Async;
+import io.dure.security.Acl;
+import io.dure.sim.SimRng;
+import io.dure.sim.broker.Client;
 import io.dure.sim.queue.QueueProfile;
+import io.dure.sim.settings.ConfigRequests;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,10 +23,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 
 /** Creates and changes the topics, groups and quotas of one cluster. */
 record Operator(Run run, Site site) {
   static final String ACCEPTS_DEAD_LETTERS = "errors.deadletterqueue.group.enable";
+
+  private static final byte GROUP_RESOURCE = 32;
 
   /** Creates everything that the applications need in the first cluster. */
   void setUp() {
@@ -29,8 +38,11 @@ record Operator(Run run, Site site) {
     createInternalTopics();
     awaitBackup();
     for (String topic : profile.topics()) {
-      create(topic, profile.partitionsOf(topic).size(), profile.settingsOf(topic));
+      Map<String, String> settings = run.settings().subset(Scope.TOPIC);
+      settings.putAll(profile.settingsOf(topic));
+      create(topic, profile.partitionsOf(topic).size(), settings);
     }
+    grant(Users.OF_APPLICATIONS);
     configureQueue(_ -> true);
     setQuotas();
     if (profile.has(Feature.COMPACTION) && profile.has(Feature.TIERING)) {
@@ -55,11 +67,11 @@ record Operator(Run run, Site site) {
   /** Waits until topics can be tiered. */
   void awaitBackup() {
     if (run.profile().has(Feature.TIERING)) {
-      run.await("the backup is claimed", () -> site.image().backup().claim().isPresent());
+      run.await("the backup is claimed", () -> site.clientImage().backup().claim().isPresent());
     }
   }
 
-  private void create(String name, int partitions, Map<String, String> settings) {
+  void create(String name, int partitions, Map<String, String> settings) {
     Map<String, Optional<String>> all = new TreeMap<>();
     settings.forEach((key, value) -> all.put(key, Optional.of(value)));
     var id = new TopicId(new UUID(run.rng().nextLong(), run.rng().nextLong()));
@@ -73,11 +85,49 @@ record Operator(Run run, Site site) {
     if (run.profile().has(Feature.QUEUES)) {
       Map<String, String> settings = new TreeMap<>(run.profile().queue().groupSettings());
       settings.keySet().removeIf(keys.negate());
-      ConfigResource group = ConfigResource.group(QueueProfile.GROUP);
-      site.ensure(
-          alteration(new Command.ConfigTarget.Of(group), settings),
-          it -> it.configs().of(group).entrySet().containsAll(settings.entrySet()));
+      var resource =
+          new IncrementalAlterConfigsRequestData.AlterConfigsResource()
+              .setResourceType(GROUP_RESOURCE)
+              .setResourceName(QueueProfile.GROUP);
+      settings.forEach((key, value) ->
+          resource
+              .configs()
+              .add(
+                  new IncrementalAlterConfigsRequestData.AlterableConfig()
+                      .setName(key)
+                      .setValue(value)));
+      var request = new IncrementalAlterConfigsRequestData();
+      request.resources().add(resource);
+      site.awaitHealthy();
+      run.retry(
+          "the queue is configured",
+          () ->
+              site.brokers
+                  .as(Users.QUEUE_OWNER)
+                  .<IncrementalAlterConfigsResponseData>call(site.brokers.any(), 1, request)
+                  .accept(it -> Client.require(it.responses().getFirst().errorCode())));
     }
+  }
+
+  void grant(List<Acl> acls) {
+    if (run.profile().has(Feature.PERMISSIONS)) {
+      site.ensure(new Command.CreateAcls(acls), it -> acls.stream().allMatch(it.acls()::contains));
+    }
+  }
+
+  /** Changes random settings that the applications must not notice. */
+  Async<?> changeSettings(SimRng rng) {
+    Scope scope = rng.pick(List.of(Scope.TOPIC, Scope.GROUP, Scope.BROKER));
+    String name =
+        switch (scope) {
+          case TOPIC -> rng.pick(run.profile().topics());
+          case GROUP -> rng.pick(List.of(QueueProfile.GROUP, Processor.GROUP));
+          default -> "";
+        };
+    Map<String, Optional<String>> changes = run.settings().changes(scope);
+    site.log(() -> "%s %s gets %s".formatted(scope, name, changes));
+    return ConfigRequests.alter(site.brokers, scope, name, changes)
+        .accept(it -> Client.require(it));
   }
 
   void configure(String topic, Map<String, String> settings) {
@@ -94,10 +144,12 @@ record Operator(Run run, Site site) {
 
   private void requireRejected(String topic, Map<String, String> settings) {
     List<CommandResult> results = new ArrayList<>();
-    site.send(alteration(new Command.ConfigTarget.Topic(topic), settings), results::add);
-    run.await("the controller responds", () -> !results.isEmpty());
+    site.ensure(
+        alteration(new Command.ConfigTarget.Topic(topic), settings),
+        results,
+        _ -> results.stream().anyMatch(CommandResult.ConfigsAltered.class::isInstance));
     require(
-        results.getFirst() instanceof CommandResult.ConfigsAltered it
+        results.getLast() instanceof CommandResult.ConfigsAltered it
             && it.resources().getFirst().error() == WireError.INVALID_CONFIG,
         "a compacted topic has neither tiers nor delivery times",
         results::toString);

@@ -32,7 +32,7 @@ final class Processor {
     this.model = model;
     this.jobs = jobs;
     this.member = member;
-    client = new Client(site.brokers);
+    client = new Client(site.brokers.as(Users.PROCESSOR));
   }
 
   Async<?> step() {
@@ -42,7 +42,7 @@ final class Processor {
       return restart();
     }
     long from = position.getAsLong();
-    return new Reader(run, site, model.records)
+    return new Reader(run, site, model.records, client)
         .fetch(jobs, from, 1 << 20)
         .then(it -> {
           // A restart finds the offset of a commit that was not confirmed, and commits it again.

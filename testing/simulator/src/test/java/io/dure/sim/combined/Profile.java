@@ -1,5 +1,6 @@
 package io.dure.sim.combined;
 
+import static io.dure.config.Feature.DURE_VERSION;
 import static io.dure.sim.combined.Feature.BACKUPS;
 import static io.dure.sim.combined.Feature.COMPACTION;
 import static io.dure.sim.combined.Feature.MIRRORS;
@@ -28,6 +29,7 @@ import java.util.stream.IntStream;
  * @param compacted the topics that are compacted. With tiering, all others are tiered
  * @param hasSmallCache whether a broker can keep only a few chunks that it has read from the store.
  *     It then serves them too slowly for a standby to catch up
+ * @param initialLevel the {@code dure.version} of the clusters until it is finalized
  */
 record Profile(
     Set<Feature> features,
@@ -35,7 +37,8 @@ record Profile(
     List<String> compacted,
     QueueProfile queue,
     BackupProfile backup,
-    boolean hasSmallCache) {
+    boolean hasSmallCache,
+    int initialLevel) {
   /** The input of all applications. */
   static final String JOBS = QueueProfile.TOPIC;
 
@@ -73,19 +76,39 @@ record Profile(
                 rng.pick(List.of(0, 0, 5)), 0, 0, 0, rng.pick(List.of(2L, 10L)), 0));
     boolean hasRemoteJobs = features.contains(TIERING) && !compacted.contains(JOBS);
     QueueProfile queue = pickQueue(rng, features.contains(TRANSACTIONS), compacted.contains(JOBS));
+    List<Move> moves = pickMoves(rng, features, hasRemoteJobs);
     return new Profile(
         features,
-        pickMoves(rng, features, hasRemoteJobs),
+        moves,
         compacted,
         queue,
         backup,
-        rng.chance(queue.breaksDeadLetters() ? 900 : 100) && !features.contains(MIRRORS));
+        rng.chance(queue.breaksDeadLetters() ? 900 : 100) && !features.contains(MIRRORS),
+        pickLevel(rng, moves));
+  }
+
+  /** The model expects the state of queues to move and to be stored as it is from level 2 on. */
+  private static int pickLevel(SimRng rng, List<Move> moves) {
+    if (!moves.contains(Move.FINALIZATION)) {
+      return DURE_VERSION.max();
+    }
+    boolean needsLevel2 =
+        moves.contains(Move.OUTAGE)
+            || moves.subList(0, moves.indexOf(Move.FINALIZATION)).stream()
+                .anyMatch(Move::changesCluster);
+    return (int) rng.between(needsLevel2 ? 2 : 1, DURE_VERSION.max() - 1);
+  }
+
+  /** Returns whether the clusters have all kinds of faults, rather than only crashes. */
+  boolean hasFaults() {
+    return moves.contains(Move.FAULTS);
   }
 
   private static List<Move> pickMoves(SimRng rng, Set<Feature> features, boolean hasRemoteJobs) {
     List<Move> moves = new ArrayList<>();
-    for (Move move : List.of(Move.CRASH, Move.REASSIGNMENT, Move.UNDELETION)) {
-      if (rng.chance(450)) {
+    for (Move move :
+        List.of(Move.CRASH, Move.FAULTS, Move.FINALIZATION, Move.REASSIGNMENT, Move.UNDELETION)) {
+      if (rng.chance(400)) {
         moves.add(move);
       }
     }
@@ -149,6 +172,7 @@ record Profile(
 
   Map<String, String> settingsOf(String topic) {
     Map<String, String> settings = new TreeMap<>();
+    settings.put("retention.ms", "-1"); // some records are years old
     if (compacted.contains(topic)) {
       settings.put("cleanup.policy", "compact");
       settings.put("min.cleanable.dirty.ratio", "0.2");
@@ -166,7 +190,11 @@ record Profile(
 
   /** Returns the startup settings of the brokers. */
   Map<String, String> brokerSettings() {
-    Map<String, String> settings = new TreeMap<>(CompleteBrokers.FEW_COORDINATORS);
+    Map<String, String> settings = new TreeMap<>();
+    if (has(Feature.PERMISSIONS)) {
+      settings.putAll(CompleteBrokers.AUTHORIZER);
+    }
+    settings.put("restore.window.ms", "86400000");
     if (has(BACKUPS)) {
       settings.putAll(backup.settings());
     }

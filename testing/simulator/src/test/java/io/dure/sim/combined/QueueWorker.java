@@ -8,22 +8,27 @@ import io.dure.runtime.loop.Async;
 import io.dure.share.core.Acknowledgement;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
+import io.dure.sim.Violation;
 import io.dure.sim.broker.Client;
 import io.dure.sim.broker.CompleteBrokers;
+import io.dure.sim.broker.Connections;
 import io.dure.sim.queue.History;
 import io.dure.sim.queue.QueueProfile;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /** A share consumer of one partition. After any error, it opens a new share session. */
@@ -42,6 +47,11 @@ final class QueueWorker {
   private final Partition partition;
   private final String id;
   private final SimRng rng;
+  private final Connections connections;
+
+  /** The processes that may still handle a request of an earlier session. */
+  private final Set<SimNode> unanswered = new HashSet<>();
+
   private Optional<CompleteBrokers.Broker> leader = Optional.empty();
   private int memberEpoch;
   private int sessionEpoch;
@@ -54,6 +64,7 @@ final class QueueWorker {
     this.partition = partition;
     this.id = id;
     rng = run.rng().split();
+    connections = site.brokers.connect(Users.WORKER);
   }
 
   /** Sets whether the worker accepts every record. */
@@ -66,7 +77,7 @@ final class QueueWorker {
       return heartbeat(memberEpoch)
           .accept(it -> {
             memberEpoch = Heartbeats.isExpelled(it.errorCode()) ? 0 : memberEpoch;
-            Client.require(it.errorCode());
+            Heartbeats.require(it.errorCode());
             memberEpoch = it.memberEpoch();
           });
     }
@@ -77,7 +88,24 @@ final class QueueWorker {
     SimNode node = leader.orElseThrow(() -> new StepException("no leader")).sim();
     return fetch(node)
         .then(it -> it.isEmpty() ? Async.DONE : acknowledge(node, it))
-        .onFailure(_ -> leader = Optional.empty());
+        .onFailure(e -> {
+          if (e.text().equals(Connections.NO_RESPONSE)) {
+            unanswered.add(node);
+          }
+          leader = Optional.empty();
+        });
+  }
+
+  /** A session continues as long as its requests succeed on one connection. */
+  private void requireSession(SimNode node, short code) {
+    Errors error = Errors.forCode(code);
+    Violation.require(
+        unanswered.contains(node)
+            || (error != Errors.INVALID_SHARE_SESSION_EPOCH
+                && error != Errors.SHARE_SESSION_NOT_FOUND),
+        "a share session continues",
+        () -> id + " receives " + error);
+    Client.require(code);
   }
 
   Async<Async.Unit> leave() {
@@ -85,14 +113,16 @@ final class QueueWorker {
   }
 
   private Async<ShareGroupHeartbeatResponseData> heartbeat(int epoch) {
-    return site.brokers.call(
-        site.brokers.coordinatorOf(InternalTopics.OFFSETS, QueueProfile.GROUP),
-        1,
-        new ShareGroupHeartbeatRequestData()
-            .setGroupId(QueueProfile.GROUP)
-            .setMemberId(id)
-            .setMemberEpoch(epoch)
-            .setSubscribedTopicNames(List.of(Profile.JOBS)));
+    return site.brokers
+        .as(Users.WORKER)
+        .call(
+            site.brokers.coordinatorOf(InternalTopics.OFFSETS, QueueProfile.GROUP),
+            1,
+            new ShareGroupHeartbeatRequestData()
+                .setGroupId(QueueProfile.GROUP)
+                .setMemberId(id)
+                .setMemberEpoch(epoch)
+                .setSubscribedTopicNames(List.of(Profile.JOBS)));
   }
 
   private Async<List<Held>> fetch(SimNode node) {
@@ -110,12 +140,15 @@ final class QueueWorker {
     topic
         .partitions()
         .add(new ShareFetchRequestData.FetchPartition().setPartitionIndex(partition.index()));
-    request.topics().add(topic);
+    // Like Kafka's consumer, the worker names its partition only when it opens the session.
+    if (request.shareSessionEpoch() == 0) {
+      request.topics().add(topic);
+    }
     History.Call call = run.history().begin(node, id);
-    return site.brokers
+    return connections
         .<ShareFetchResponseData>call(leader, VERSION, request)
         .map(response -> {
-          Client.require(response.errorCode());
+          requireSession(node, response.errorCode());
           run.history().confirm(call);
           return response.responses().stream()
               .flatMap(it -> it.partitions().stream())
@@ -158,6 +191,10 @@ final class QueueWorker {
   }
 
   private Async<Async.Unit> acknowledge(SimNode node, List<Held> all) {
+    if (!isReliable && rng.chance(20)) {
+      connections.disconnect();
+      throw new StepException("a crash");
+    }
     History.Call call = run.history().begin(node, id);
     var acks =
         new ShareAcknowledgeRequestData.AcknowledgePartition().setPartitionIndex(partition.index());
@@ -184,12 +221,13 @@ final class QueueWorker {
             .setMemberId(id)
             .setShareSessionEpoch(sessionEpoch++);
     request.topics().add(topic);
-    return site.brokers
+    return connections
         .<ShareAcknowledgeResponseData>call(leader, VERSION, request)
         .accept(response -> {
-          Client.require(response.errorCode());
+          requireSession(node, response.errorCode());
           Client.require(
-              response.responses().iterator().next().partitions().getFirst().errorCode());
+              response.responses().iterator().next().partitions().getFirst().errorCode(),
+              Errors.INVALID_RECORD_STATE);
           run.history().confirm(call);
           run.coverage().count(Feature.QUEUES);
         });

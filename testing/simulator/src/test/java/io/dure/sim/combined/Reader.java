@@ -19,7 +19,7 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 
 /** Fetches as a {@code read_committed} consumer does, and checks every response. */
-record Reader(Run run, Site site, RecordModel model) {
+record Reader(Run run, Site site, RecordModel model, Client client) {
   private static final int MAX_WAIT_MS = 200;
 
   /**
@@ -28,6 +28,10 @@ record Reader(Run run, Site site, RecordModel model) {
    * @param next the offset of the next fetch
    */
   record Fetched(List<LogRecord> records, long next) {}
+
+  Reader(Run run, Site site, RecordModel model) {
+    this(run, site, model, new Client(site.brokers.as(Users.READER)));
+  }
 
   Async<Fetched> fetch(Partition partition, long offset, int maxBytes) {
     PartitionId id = site.idOf(partition);
@@ -46,7 +50,8 @@ record Reader(Run run, Site site, RecordModel model) {
                     new FetchRequestData.FetchTopic()
                         .setTopicId(Ids.wire(id.topic()))
                         .setPartitions(List.of(wanted))));
-    return site.brokers
+    return client
+        .connections()
         .<FetchResponseData>call(site.brokers.leaderOf(id), 17, request)
         .map(response -> {
           Client.require(response.errorCode());
@@ -61,7 +66,7 @@ record Reader(Run run, Site site, RecordModel model) {
         data.errorCode() != WireError.OFFSET_OUT_OF_RANGE.code(),
         "every record stays readable",
         () -> "offset %d of %s is out of range".formatted(offset, partition));
-    Client.require(data.errorCode());
+    client.check(data.errorCode());
     ByteBuffer bytes = WireRecords.bytes(data);
     if (!bytes.hasRemaining()) {
       return new Fetched(List.of(), offset);

@@ -30,6 +30,7 @@ record Redrives(Run run, Site site, QueueModel model) {
     run.history().of(id).redrives().add(call);
     site.log(() -> "the operator redrives " + letter);
     return site.brokers
+        .as(Users.QUEUE_OWNER)
         .call(
             new AdminRequest.RedriveRecords(
                 QueueProfile.GROUP,

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Destroys a cluster, and restores one of its points into a new one.
@@ -28,24 +29,32 @@ record Restore(Run run, Workload workload, long sinceMs) {
     if (run.rng().chance(500)) {
       new Operator(run, target).createInternalTopics();
     }
-    target.mayCrashWithin(200);
+    Optional<ExistingTopic> existing =
+        run.rng().chance(400) ? Optional.of(new ExistingTopic(run, target)) : Optional.empty();
+    target.mayFailWithin(200);
     target.log(() -> "is restored from " + point);
     var request =
         new BackupAdminRequest.RestoreBackup(
-            new PointRef(source.url(), point.name()), RestoreOptions.CLUSTER, false);
+            new PointRef(source.url(), point.name()),
+            existing.isPresent() ? ExistingTopic.EXCLUDED : RestoreOptions.CLUSTER,
+            false);
     run.retry(
         "the restore begins",
         () ->
-            target.image().backup().restore().isPresent()
+            target.clientImage().backup().restore().isPresent()
                 ? Async.DONE
                 : target.brokers.call(request).accept(_ -> {}));
     run.poll(
         "the restore finishes",
         () -> target.brokers.call(new BackupAdminRequest.DescribeBackup()),
-        _ -> target.image().backup().restore().filter(it -> !it.isRunning()).isPresent());
+        _ -> target.clientImage().backup().restore().filter(it -> !it.isRunning()).isPresent());
     require(target.hasAllTopics(), "all topics are restored", point::name);
+    if (existing.isPresent()) {
+      existing.get().finish();
+      new Operator(run, target).setQuotas();
+    }
     require(
-        target.image().quotas().isEmpty() == source.image().quotas().isEmpty(),
+        target.clientImage().quotas().isEmpty() == source.clientImage().quotas().isEmpty(),
         "the quotas are restored",
         point::name);
     Map<Partition, Long> ends = new LinkedHashMap<>();
@@ -57,10 +66,10 @@ record Restore(Run run, Workload workload, long sinceMs) {
     return new Cut(ends, startNs, source.storedNs(point), true);
   }
 
-  /** Returns the points in which no topic is deleted. */
+  /** Returns the points in which no topic is deleted or omitted. */
   private List<RestorePoint> candidates() {
     return workload.site.points().stream()
-        .filter(it -> it.timeMs() > sinceMs)
+        .filter(it -> it.timeMs() > sinceMs && it.omissions().isEmpty())
         .filter(
             point -> point.topics().stream().noneMatch(it -> it.kind() == RestorePoint.Kind.HIDDEN))
         .toList();

@@ -1,12 +1,15 @@
 package io.dure.sim.combined;
 
 import io.dure.backup.MemoryBuckets;
+import io.dure.config.Setting;
+import io.dure.config.Settings;
 import io.dure.runtime.loop.Async;
 import io.dure.sim.SimRng;
 import io.dure.sim.SimScheduler;
 import io.dure.sim.Trace;
 import io.dure.sim.Violation;
 import io.dure.sim.queue.History;
+import io.dure.sim.settings.SettingDraws;
 import io.dure.sim.store.StoreContents;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,9 +22,11 @@ record Run(
     Profile profile,
     SimScheduler scheduler,
     SimRng rng,
+    Trace.Sink sink,
     Trace trace,
     StoreContents store,
     History history,
+    SettingDraws settings,
     Coverage coverage) {
   private static final long POLL_MS = 10;
   private static final long RETRY_MS = 50;
@@ -33,15 +38,24 @@ record Run(
         Profile.pick(rng),
         scheduler,
         rng,
+        sink,
         new Trace(scheduler, sink),
         new StoreContents(new MemoryBuckets()),
         new History(scheduler),
+        SettingDraws.invisible(rng.split(), segmentSizes()),
         new Coverage());
+  }
+
+  /** Segments must stay small, because the moves wait until records have left the disks. */
+  private static Setting<?>[] segmentSizes() {
+    return Settings.ALL.stream()
+        .filter(it -> it.key().endsWith("segment.bytes"))
+        .toArray(Setting<?>[]::new);
   }
 
   /** Returns the time in which any step must succeed. Readers evict each other in a small cache. */
   long timeoutMs() {
-    return profile.hasSmallCache() ? 60_000 : 15_000;
+    return profile.hasSmallCache() || profile.hasFaults() ? 60_000 : 15_000;
   }
 
   long wallMs() {

@@ -14,7 +14,6 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * @param blocked the channels whose requests currently fail
  */
 record SiteLink(Site source, Set<Channel> blocked) implements SourceLink {
-  private static final String CLIENT_ID = "dure-mirror";
 
   @Override
   public void send(
@@ -27,7 +26,7 @@ record SiteLink(Site source, Set<Channel> blocked) implements SourceLink {
     Consumer<SourceResult<Response>> complete = it -> caller.execute(() -> done.accept(it));
     source
         .brokers
-        .as(CLIENT_ID)
+        .as(Users.MIRROR)
         .<ApiMessage>call(
             source.brokerAt(broker).filter(_ -> !blocked.contains(channel)),
             call.timeoutMs(),

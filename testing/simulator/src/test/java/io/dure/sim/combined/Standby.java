@@ -1,5 +1,6 @@
 package io.dure.sim.combined;
 
+import io.dure.base.Modified;
 import io.dure.metadata.MirrorImage;
 import io.dure.mirror.link.SourceLink;
 import io.dure.model.MirrorOptions;
@@ -31,6 +32,7 @@ final class Standby {
 
   /** Creates the mirror, and what the manual leaves to the operator. */
   void start() {
+    new Operator(run, source).grant(Users.OF_MIRROR);
     site.start();
     var operator = new Operator(run, site);
     if (run.rng().chance(500)) {
@@ -42,9 +44,20 @@ final class Standby {
             .collect(Collectors.joining(","));
     change(
         new MirrorAdminRequest.CreateMirror(
-            MIRROR, new MirrorSource(bootstrap, Map.of()), MirrorOptions.DEFAULTS),
+            MIRROR,
+            new MirrorSource(bootstrap, Map.of()),
+            Modified.of(MirrorOptions.DEFAULTS)
+                .with(MirrorOptions::wideAcls, run.profile().has(Feature.PERMISSIONS))
+                .get()),
         () -> mirror().isPresent());
     run.poll("the topics are copied", this::describe, _ -> site.hasAllTopics());
+    run.poll(
+        "the ACLs are copied",
+        this::describe,
+        _ ->
+            Users.OF_APPLICATIONS.stream()
+                .filter(source.image().acls()::contains)
+                .allMatch(site.image().acls()::contains));
     operator.setQuotas();
     operator.configureQueue(it -> it.startsWith("errors.deadletterqueue."));
     operator.awaitBackup();
@@ -60,7 +73,7 @@ final class Standby {
       run.coverage().count(Coverage.Case.GROUPS_DELETED_ON_THE_SOURCE);
     }
     workload.close();
-    source.mayCrashWithin(300);
+    source.mayFailWithin(300);
     Map<Partition, Long> ends = switchOver(false);
     workload.destroy();
     return new Cut(ends, run.nowNs(), run.nowNs(), true);
@@ -70,7 +83,7 @@ final class Standby {
   Cut failOver(Workload workload) {
     awaitOffloading();
     long sinceNs = awaitCopy();
-    site.mayCrashWithin(100);
+    site.mayFailWithin(100);
     run.pause(0, 300);
     if (run.rng().chance(700)) {
       // The records fall behind the positions of the groups, or the reverse.
@@ -125,7 +138,7 @@ final class Standby {
 
   /** Makes the topics writable, and returns the ends of their copied records. */
   private Map<Partition, Long> switchOver(boolean failover) {
-    site.mayCrashWithin(300);
+    site.mayFailWithin(300);
     change(
         new MirrorAdminRequest.SwitchMirror(MIRROR, List.of(), failover, false, List.of()),
         () -> mirror().filter(it -> it.finished() || it.activeSwitch().isPresent()).isPresent());
@@ -145,7 +158,7 @@ final class Standby {
   }
 
   private Optional<MirrorImage> mirror() {
-    return site.image().mirrors().mirror(MIRROR);
+    return site.clientImage().mirrors().mirror(MIRROR);
   }
 
   /** Repeats a request until it has taken effect, which a failed one may have. */

@@ -3,7 +3,6 @@ package io.dure.sim.combined;
 import io.dure.broker.request.InternalTopics;
 import io.dure.runtime.loop.Async;
 import io.dure.sim.broker.Client;
-import io.dure.sim.broker.CompleteBrokers;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
@@ -25,7 +24,7 @@ final class StreamsMember {
 
   /** Returns a client that commits as this member, if it has the task of a partition. */
   Optional<Client> clientFor(Partition partition) {
-    return Optional.of(new Client(site.brokers.as(CompleteBrokers.ADMINISTRATOR), id, epoch))
+    return Optional.of(new Client(site.brokers.as(Users.PROCESSOR)).asMember(id, epoch))
         .filter(_ -> tasks.contains(partition.index()));
   }
 
@@ -62,7 +61,7 @@ final class StreamsMember {
       epoch = 0;
       tasks = List.of();
     }
-    Client.require(response.errorCode());
+    Heartbeats.require(response.errorCode());
     epoch = response.memberEpoch();
     if (response.activeTasks() != null) {
       tasks = response.activeTasks().stream().flatMap(it -> it.partitions().stream()).toList();
@@ -81,7 +80,8 @@ final class StreamsMember {
   }
 
   private Async<StreamsGroupHeartbeatResponseData> send(StreamsGroupHeartbeatRequestData request) {
-    return site.brokers.call(
-        site.brokers.coordinatorOf(InternalTopics.OFFSETS, Processor.GROUP), 0, request);
+    return site.brokers
+        .as(Users.PROCESSOR)
+        .call(site.brokers.coordinatorOf(InternalTopics.OFFSETS, Processor.GROUP), 0, request);
   }
 }

@@ -53,6 +53,9 @@ final class Workload {
     }
     tasks.repeat(
         "the dead letters", 200, () -> Async.DONE.accept(_ -> model.queue.letters.update()));
+    if (run.profile().has(Feature.PERMISSIONS)) {
+      tasks.repeat("the observer", 300, () -> new DeniedRequests(run, site, model).sendAny(rng));
+    }
     member.ifPresent(it -> tasks.repeat("the streams member", 300, it::heartbeat));
     processors.forEach(it -> tasks.repeat("a processor", 200, it::step));
     resumeInput();
@@ -66,8 +69,9 @@ final class Workload {
     input = new Tasks(run);
     workers.forEach(it -> it.setReliable(false));
     writer.start(input);
+    SimRng rng = run.rng().split();
+    input.repeat("the operator", 1_000, () -> new Operator(run, site).changeSettings(rng));
     if (run.profile().has(Feature.QUEUES) && run.profile().queue().redrives()) {
-      SimRng rng = run.rng().split();
       input.repeat("a redrive", 800, () -> redrives.redriveAny(rng));
     }
   }
@@ -81,7 +85,10 @@ final class Workload {
     if (run.profile().has(Feature.QUEUES)) {
       run.poll(
           "the queue completes its records",
-          () -> site.brokers.call(new AdminRequest.DescribeQueue(QueueProfile.GROUP)),
+          () ->
+              site.brokers
+                  .as(Users.QUEUE_OWNER)
+                  .call(new AdminRequest.DescribeQueue(QueueProfile.GROUP)),
           model.queue::isDrained);
     }
   }

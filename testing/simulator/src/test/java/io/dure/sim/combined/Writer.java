@@ -15,8 +15,9 @@ import java.util.OptionalLong;
 
 /** Writes jobs, in batches and in transactions. It repeats no request. */
 final class Writer {
-  private static final String TRANSACTIONAL_ID = "writer";
+  static final String TRANSACTIONAL_ID = "writer";
   private static final int KEYS = 12;
+  private static final long YEAR_MS = 365 * 86_400_000L;
 
   private final Run run;
   private final Site site;
@@ -30,7 +31,7 @@ final class Writer {
     this.run = run;
     this.site = site;
     this.model = model;
-    client = new Client(site.brokers);
+    client = new Client(site.brokers.as(Users.WRITER));
     rng = run.rng().split();
     partitions = run.profile().partitionsOf(Profile.JOBS);
   }
@@ -44,6 +45,7 @@ final class Writer {
 
   /** Aborts the open transaction of a writer that has stopped. */
   void close() {
+    producer = Optional.empty();
     if (run.profile().has(Feature.TRANSACTIONS)) {
       run.retry("the writer's transaction ends", () -> client.init(TRANSACTIONAL_ID));
     }
@@ -131,7 +133,13 @@ final class Writer {
             .mapToObj(it ->
                 new LogRecord.Header(DeliveryTime.HEADER, bytes(Long.toString(run.wallMs() + it))))
             .toList();
-    batch.add(bytes(key.orElse(value)), bytes(value + " ".repeat(60)), headers, run.wallMs());
+    int padding = !run.profile().hasSmallCache() && rng.chance(10) ? 3_000 : rng.below(100);
+    long ageMs = rng.chance(200) ? rng.between(0, YEAR_MS) : 0;
+    batch.add(
+        bytes(key.orElse(value)),
+        bytes(value + " ".repeat(padding)),
+        headers,
+        run.wallMs() - ageMs);
     return value;
   }
 

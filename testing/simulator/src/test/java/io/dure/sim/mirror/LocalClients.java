@@ -3,6 +3,7 @@ package io.dure.sim.mirror;
 import io.dure.broker.request.Ids;
 import io.dure.model.MirrorPhase;
 import io.dure.sim.SimRng;
+import io.dure.sim.broker.Client;
 import io.dure.sim.node.FaultyCluster;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -86,6 +87,7 @@ final class LocalClients {
                 broker,
                 new InitProducerIdRequestData().setTransactionalId(null),
                 response -> {
+                  Client.requireNotFatal(response.errorCode());
                   if (response.errorCode() == 0) {
                     done.accept(response.producerId());
                   }
@@ -188,6 +190,8 @@ final class LocalClients {
                   acknowledged.add(new Acknowledged(log, result.baseOffset(), value));
                 } else if (result.errorCode() == Errors.POLICY_VIOLATION.code()) {
                   coverage.count(Coverage.Case.REJECTED_WRITES);
+                } else {
+                  Client.requireNotFatal(result.errorCode());
                 }
               });
         });

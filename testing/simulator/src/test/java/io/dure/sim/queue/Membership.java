@@ -5,6 +5,7 @@ import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.sim.SimScheduler;
 import io.dure.sim.Violation;
+import io.dure.sim.broker.Client;
 import io.dure.sim.queue.Brokers.Broker;
 import io.dure.wire.WireError;
 import java.util.List;
@@ -108,6 +109,8 @@ final class Membership {
     } else if (response.errorCode() == WireError.UNKNOWN_MEMBER_ID.code()
         || response.errorCode() == WireError.FENCED_MEMBER_EPOCH.code()) {
       epoch = 0;
+    } else {
+      Client.requireNotFatal(response.errorCode());
     }
   }
 }

@@ -13,6 +13,7 @@ import io.dure.share.core.ShareError;
 import io.dure.share.host.Deliveries;
 import io.dure.share.host.Deliveries.Acquisition;
 import io.dure.sim.SimRng;
+import io.dure.sim.broker.Client;
 import io.dure.sim.queue.Brokers.Broker;
 import io.dure.sim.queue.History.Call;
 import io.dure.sim.queue.History.RecordId;
@@ -30,6 +31,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * A share consumer of one partition. It accepts, releases, rejects and renews records, stalls until
@@ -151,6 +153,7 @@ final class Worker {
                       case Acquisition.Deferred _ ->
                           throw new AssertionError("the first acquisition is deferred");
                       case Acquisition.Failed(ShareError error) -> {
+                        Client.requireNotFatal(error.error().code());
                         world.log(key, () -> "fetch %s fails: %s".formatted(call, error));
                         brokers.respond(failed);
                       }
@@ -338,6 +341,8 @@ final class Worker {
                   ranges,
                   broker.sim().loop(),
                   error -> {
+                    error.ifPresent(it ->
+                        Client.requireNotFatal(it.error().code(), Errors.INVALID_RECORD_STATE));
                     if (error.isEmpty()) {
                       history.confirm(call);
                     } else if (error.get().error() == WireError.INVALID_RECORD_STATE) {
