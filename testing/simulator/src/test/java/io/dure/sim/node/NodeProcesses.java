@@ -148,10 +148,9 @@ final class NodeProcesses {
         "listens on %s, machine %d"
             .formatted(world.addresses().addressOf(node), world.addresses().machineOf(node)));
     sim.node().onImage(_ -> world.restores().onImage(sim.node().completeImage()));
+    var ids = new SimRng(sim.process().getMostSignificantBits());
     clusters.put(
-        node,
-        NodeCluster.of(
-            node, sim.node(), sim.clock(), new SimRng(0), ClientAddresses.SINGLE_LISTENER));
+        node, NodeCluster.of(node, sim.node(), sim.clock(), ids, ClientAddresses.SINGLE_LISTENER));
     world.observer().started(node);
     world.acls().started(incarnation, clusters.get(node));
     listener.onStart(sim, clusters.get(node));
