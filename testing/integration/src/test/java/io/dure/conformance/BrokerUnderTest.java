@@ -1,6 +1,6 @@
 package io.dure.conformance;
 
-import io.dure.it.ClusterFork;
+import io.dure.it.fixture.ClusterFork;
 import java.nio.file.Path;
 import java.util.Optional;
 

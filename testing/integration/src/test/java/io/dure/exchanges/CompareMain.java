@@ -1,6 +1,6 @@
 package io.dure.exchanges;
 
-import io.dure.it.ClusterFork;
+import io.dure.it.fixture.ClusterFork;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

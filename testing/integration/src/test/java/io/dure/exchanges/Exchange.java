@@ -1,6 +1,6 @@
 package io.dure.exchanges;
 
-import io.dure.it.RawConnection;
+import io.dure.it.fixture.RawConnection;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;

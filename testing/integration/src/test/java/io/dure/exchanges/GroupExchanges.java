@@ -9,7 +9,7 @@ import static io.dure.exchanges.GroupRequests.join;
 import static io.dure.exchanges.GroupRequests.leave;
 import static io.dure.exchanges.GroupRequests.sync;
 
-import io.dure.it.RawConnection;
+import io.dure.it.fixture.RawConnection;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

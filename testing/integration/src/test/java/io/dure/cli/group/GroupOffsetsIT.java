@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.dure.admin.Position;
-import io.dure.it.ClusterFork;
+import io.dure.it.fixture.ClusterFork;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.dure.cli.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.it.ClusterFork;
+import io.dure.it.fixture.ClusterFork;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;

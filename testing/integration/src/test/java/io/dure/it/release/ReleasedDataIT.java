@@ -1,0 +1,189 @@
+package io.dure.it.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.dure.config.Feature;
+import io.dure.it.fixture.BrokerFork;
+import io.dure.it.fixture.ShareQueue;
+import io.dure.test.FreePorts;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Opens data directories written by released versions, one for each format. Their brokers were
+ * killed, so that recovery is tested as well.
+ */
+@Timeout(240)
+public class ReleasedDataIT {
+  @TempDir public Path directory;
+
+  /**
+   * @param release the commit that created the archive with {@link SampleData}
+   */
+  @ParameterizedTest
+  @ValueSource(strings = {"bcba24b", "e4e672d3"})
+  void dataOfEarlierReleaseIsReadable(String release) throws Exception {
+    extract(release, directory);
+    int port = FreePorts.next();
+    String address = "127.0.0.1:" + port;
+    BrokerFork broker = BrokerFork.start(List.of(), "data", port, directory, withoutExpiration());
+    try {
+      check(broker, address, release);
+      broker.kill();
+      broker.restart();
+      check(broker, address, release);
+      Path copy = directory.resolve("data/replica-states.copy");
+      assertThat(copy).as("the version 2 file before the feature upgrade").doesNotExist();
+
+      Feature feature = release.equals("bcba24b") ? Feature.STORAGE_VERSION : Feature.DURE_VERSION;
+      upgrade(address, feature.featureName(), feature.max());
+      await().atMost(Duration.ofSeconds(60)).until(() -> Files.exists(copy));
+      assertThat(directory.resolve("data/meta.properties")).content().startsWith("version=2\n");
+      broker.kill();
+      broker.restart();
+      check(broker, address, release);
+      assertThat(broker.stop()).isZero();
+      assertThat(directory.resolve("data/clean-shutdown")).exists();
+      assertThat(directory.resolve("data.log"))
+          .content()
+          .doesNotContain("replica-states is corrupt");
+    } finally {
+      broker.kill();
+    }
+  }
+
+  @Test
+  void dataOfReleaseWithStorageVersionOneIsReadable() throws Exception {
+    extract("e10bb8d3", directory);
+    int port = FreePorts.next();
+    String address = "127.0.0.1:" + port;
+    BrokerFork broker = BrokerFork.start(List.of(), "data", port, directory, withoutExpiration());
+    try {
+      check(broker, address, "e10bb8d3");
+      FeatureSampleData.check(address);
+      assertThat(broker.stop()).isZero();
+      assertThat(directory.resolve("data.log")).content().doesNotContain("corrupt");
+    } finally {
+      broker.kill();
+    }
+  }
+
+  @Test
+  void dataOfPreviousReleaseIsReadable() throws Exception {
+    checkWithBackup("160e4817");
+  }
+
+  @Test
+  @Tag("soak")
+  void dataOfFirstReleaseWithBackupsIsReadable() throws Exception {
+    checkWithBackup("3d4232ef");
+  }
+
+  private void checkWithBackup(String release) throws Exception {
+    extract(release, directory);
+    TieredSampleData.link(directory.resolve("store"));
+    int port = FreePorts.next();
+    String address = "127.0.0.1:" + port;
+    List<String> options = new ArrayList<>(withoutExpiration());
+    options.addAll(TieredSampleData.OPTIONS);
+    // At a new address, the backup waits until its last claim is two intervals old.
+    options.addAll(List.of("-c", "backup.interval.ms=1000"));
+    BrokerFork broker = BrokerFork.start(List.of(), "data", port, directory, options);
+    try {
+      check(broker, address, release);
+      FeatureSampleData.check(address);
+      if (!release.equals("3d4232ef")) {
+        RestoredSampleData.check(address);
+      }
+      TieredSampleData.check(address);
+      assertThat(broker.stop()).isZero();
+      assertThat(directory.resolve("data.log")).content().doesNotContain("corrupt");
+    } finally {
+      broker.kill();
+    }
+  }
+
+  @Test
+  @Tag("soak")
+  void upgradedClusterRejectsShareConsumersUntilFeatureIsRaised() throws Exception {
+    extract("e4e672d3", directory);
+    int port = FreePorts.next();
+    String address = "127.0.0.1:" + port;
+    BrokerFork broker = BrokerFork.start(List.of(), "data", port, directory, withoutExpiration());
+    try (var queue = new ShareQueue(address, "jobs")) {
+      broker.awaitReady();
+      queue.admin.createTopics(List.of(new NewTopic("jobs", 1, (short) 1))).all().get();
+      queue.send("first");
+      assertThatThrownBy(() -> ShareQueue.take(queue.consumer()))
+          .isInstanceOf(UnsupportedVersionException.class);
+      // The client replaces the broker's error message with its own, so the broker logs the remedy.
+      ShareQueue.until(
+          "the remedy",
+          () -> Files.readString(directory.resolve("data.log")).contains("share.version=2"));
+
+      upgrade(address, "share.version", 2);
+      queue.configure("share.auto.offset.reset=earliest");
+
+      assertThat(ShareQueue.accept(queue.consumer(), 1)).hasToString("[first#1]");
+      check(broker, address, "e4e672d3");
+    } finally {
+      broker.kill();
+    }
+  }
+
+  public static void extract(String release, Path directory) throws Exception {
+    Path archive = Path.of("src/test/resources/released", release + ".tar.gz").toAbsolutePath();
+    assertThat(
+            new ProcessBuilder("tar", "-xzf", archive.toString(), "-C", directory.toString())
+                .inheritIO()
+                .start()
+                .waitFor())
+        .isZero();
+  }
+
+  private static void check(BrokerFork broker, String address, String release) throws Exception {
+    broker.awaitReady();
+    SampleData.check(address);
+    if (!release.equals("bcba24b")) {
+      NewerSampleData.check(address);
+    }
+  }
+
+  public static void upgrade(String address, String feature, int level) throws Exception {
+    var update = new FeatureUpdate((short) level, FeatureUpdate.UpgradeType.UPGRADE);
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", address))) {
+      admin.updateFeatures(Map.of(feature, update), new UpdateFeaturesOptions()).all().get();
+    }
+  }
+
+  /**
+   * Returns arguments that disable expiration, because the offsets of empty groups would otherwise
+   * expire as the archives age.
+   */
+  public static List<String> withoutExpiration() {
+    return List.of(
+        "--node",
+        "1",
+        "-c",
+        "offsets.retention.minutes=" + Integer.MAX_VALUE,
+        "-c",
+        "transactional.id.expiration.ms=" + Integer.MAX_VALUE);
+  }
+}

@@ -1,0 +1,43 @@
+package io.dure.it.security;
+
+import static io.dure.base.JsonAssertions.assertJson;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.it.fixture.ClusterFork;
+import io.dure.it.fixture.DureProcess;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the output of {@code dure acl} on a broker whose resources are open without ACLs. */
+class AclCommandIT {
+  @Test
+  void unexpectedEffectsOfAChangeAreReported(@TempDir Path directory) throws Exception {
+    try (var cluster =
+        ClusterFork.start(
+            1,
+            directory,
+            "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "allow.everyone.if.no.acl.found=true",
+            "super.users=User:root")) {
+      assertThat(acl(cluster, "add root --read a a*")).contains("first ACL for topic a,");
+      assertThat(acl(cluster, "remove root --read a"))
+          .contains("Still allowed by another ACL: root may read topic a*")
+          .doesNotContain("open to all");
+      assertThat(acl(cluster, "remove root --all"))
+          .contains("last ACL for topic a*, which is now open to all users");
+      assertJson(
+          acl(cluster, "add ann --deny --write b* -o json"),
+          """
+          {'existing':[],'added':[{'principal':'User:ann','permission':'DENY','operation':'WRITE',
+           'type':'TOPIC','pattern':'PREFIXED','name':'b','host':'*'}]}
+          """);
+      assertThat(acl(cluster, "add ann --write b"))
+          .contains("Still denied by an ACL that takes precedence: ann may not write topic b*");
+    }
+  }
+
+  private static String acl(ClusterFork cluster, String arguments) throws Exception {
+    return DureProcess.run(cluster.bootstrap(), "", ("acl " + arguments).split(" ", -1)).out();
+  }
+}
