@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Determines, during a scan from the start of a log, which batches belong to aborted transactions
- * and whether a marker still has data before it. Every batch must be passed in order.
+ * Determines, during a scan of a log, which batches belong to aborted transactions and whether a
+ * marker still has data before it. Every batch must be passed in order.
  */
 public final class TransactionScan {
   private final ArrayDeque<AbortedTxn> upcomingAborted;
@@ -55,7 +55,11 @@ public final class TransactionScan {
 
   private void begin(long lastOffset) {
     while (!upcomingAborted.isEmpty() && upcomingAborted.peek().firstOffset() <= lastOffset) {
-      aborted.put(upcomingAborted.remove().producerId(), false);
+      AbortedTxn next = upcomingAborted.remove();
+      // A transaction that ended before the scan began has no marker in it.
+      if (next.lastOffset() >= lastOffset) {
+        aborted.put(next.producerId(), false);
+      }
     }
   }
 }
