@@ -28,4 +28,9 @@ public interface Clock {
   default long plausibleWallMs() {
     return wallMs();
   }
+
+  /** Returns the time after a delay, without overflow. A setting can be {@link Long#MAX_VALUE}. */
+  static long after(long timeMs, long delayMs) {
+    return timeMs > 0 && delayMs > Long.MAX_VALUE - timeMs ? Long.MAX_VALUE : timeMs + delayMs;
+  }
 }

@@ -130,14 +130,14 @@ public final class EventLoop implements Loop, AutoCloseable {
 
   @Override
   public void schedule(long delayMs, Runnable task) {
-    long dueMs = clock.nowMs() + delayMs;
+    long dueMs = Clock.after(clock.nowMs(), delayMs);
     run(() -> timers.add(new Timer(dueMs, timerOrder++, task)));
   }
 
   @Override
   public Runnable scheduleTimeout(long delayMs, Runnable task) {
     Check.that(isCurrent(), "a timeout must be scheduled on the loop's own thread");
-    var timer = new Timer(clock.nowMs() + delayMs, timerOrder++, task);
+    var timer = new Timer(Clock.after(clock.nowMs(), delayMs), timerOrder++, task);
     timers.add(timer);
     return () -> timers.remove(timer);
   }

@@ -165,4 +165,22 @@ class EventLoopTest {
     assertThat(last.await(5, TimeUnit.SECONDS)).isTrue();
     assertThat(seen).containsExactly("kept");
   }
+
+  @Test
+  void timerWithTheLongestDelayDoesNotFire() throws InterruptedException {
+    loop.start();
+    var fired = new AtomicInteger();
+    var later = new CountDownLatch(1);
+
+    loop.schedule(
+        2,
+        () -> {
+          loop.schedule(Long.MAX_VALUE, fired::incrementAndGet);
+          var _ = loop.scheduleTimeout(Long.MAX_VALUE, fired::incrementAndGet);
+          loop.schedule(1, later::countDown);
+        });
+
+    assertThat(later.await(5, TimeUnit.SECONDS)).isTrue();
+    assertThat(fired).hasValue(0);
+  }
 }

@@ -167,6 +167,13 @@ final class CompactedCluster {
     set(brokers, "replica.copy.bytes.per.second", Integer.toString(bytesPerSecond));
   }
 
+  void setCleanerBackoffMs(long ms) {
+    set(
+        new Command.ConfigTarget.Of(ConfigResource.ALL_BROKERS),
+        "log.cleaner.backoff.ms",
+        Long.toString(ms));
+  }
+
   private void set(Command.ConfigTarget target, String key, String value) {
     var change = new Command.ConfigChange(key, Command.Change.SET, value);
     command(

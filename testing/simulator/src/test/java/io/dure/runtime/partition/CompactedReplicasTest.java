@@ -300,4 +300,19 @@ class CompactedReplicasTest {
         "the corruption is repaired", 90_000, () -> cluster.log(TWO).repair().damages().isEmpty());
     cluster.assertServesCommittedValues(TWO);
   }
+
+  @ParameterizedTest
+  @ValueSource(longs = {86_400_000, Long.MAX_VALUE})
+  void longBackoffPostponesCompactionUntilItIsLowered(long backoffMs) {
+    var cluster = new CompactedCluster("t");
+    cluster.setCleanerBackoffMs(backoffMs);
+    cluster.put("key", "value");
+    cluster.nodes.runForMs(2_000);
+    assertThat(cluster.log(ONE).cleanedEnd()).isZero();
+
+    cluster.setCleanerBackoffMs(100);
+    cluster.nodes.runForMs(1_000);
+
+    assertThat(cluster.log(ONE).cleanedEnd()).isPositive();
+  }
 }

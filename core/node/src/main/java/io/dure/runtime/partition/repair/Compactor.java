@@ -1,5 +1,6 @@
 package io.dure.runtime.partition.repair;
 
+import io.dure.base.Clock;
 import io.dure.base.DiskException;
 import io.dure.log.compaction.Compaction;
 import io.dure.runtime.host.GroupCommitLog;
@@ -53,7 +54,12 @@ public final class Compactor {
 
   private boolean awaitingReplicas;
   private Optional<Running> running = Optional.empty();
-  private long nextCheckMs = Long.MIN_VALUE;
+
+  /** The interval counts from this time, so that a change of it applies to the current wait. */
+  private long checkedMs;
+
+  /** The time of a check that does not wait for the interval. */
+  private long earlyCheckMs = Long.MIN_VALUE;
 
   private record Running(ReplicaHost host, Compaction compaction) {}
 
@@ -107,10 +113,11 @@ public final class Compactor {
   }
 
   public void onTick(long nowMs) {
+    long nextCheckMs = Math.min(earlyCheckMs, Clock.after(checkedMs, intervalMs.getAsLong()));
     if (awaitingReplicas || running.isPresent() || nowMs < nextCheckMs) {
       return;
     }
-    nextCheckMs = nowMs + intervalMs.getAsLong();
+    beginInterval(nowMs);
     uncompactable.retainAll(hosts.get());
     allowed.keySet().removeIf(ReplicaHost::isClosed);
     requestedEnds
@@ -128,6 +135,11 @@ public final class Compactor {
       }
     }
     best.ifPresent(this::queryReplicas);
+  }
+
+  private void beginInterval(long nowMs) {
+    checkedMs = nowMs;
+    earlyCheckMs = Long.MAX_VALUE;
   }
 
   private void queryReplicas(ReplicaHost host) {
@@ -258,12 +270,12 @@ public final class Compactor {
                 batch.offset(),
                 batch.reason()));
     // Another log may need compaction, or this log may need another pass.
-    nextCheckMs = Math.min(nextCheckMs, context.clock().nowMs() + PAUSE_MS);
+    earlyCheckMs = context.clock().nowMs() + PAUSE_MS;
     compaction
         .failure()
         .ifPresent(why -> {
           abandon(now);
-          nextCheckMs = context.clock().nowMs() + intervalMs.getAsLong();
+          beginInterval(context.clock().nowMs());
           LOG.warn(
               "postponing compaction of partition {} until it is repaired: {}",
               now.host().id(),

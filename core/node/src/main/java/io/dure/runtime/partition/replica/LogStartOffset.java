@@ -1,5 +1,6 @@
 package io.dure.runtime.partition.replica;
 
+import io.dure.base.Clock;
 import io.dure.base.NodeId;
 import io.dure.config.StorageKeys;
 import io.dure.log.settings.Retention;
@@ -137,7 +138,7 @@ public final class LogStartOffset {
           nowMs + Math.floorMod((partition.image().id().hashCode() * 0x9E3779B9) >>> 1, intervalMs);
       return;
     }
-    nextCheckMs = nowMs + intervalMs;
+    nextCheckMs = Clock.after(nowMs, intervalMs);
     applyRetention(0); // the progress of queues is not known here
   }
 
