@@ -13,6 +13,9 @@ public final class SimScheduler {
     }
   }
 
+  /** Longer than any run, and short enough to count in microseconds. */
+  private static final long MAX_DELAY_MS = Long.MAX_VALUE / 2_000;
+
   private final PriorityQueue<ScheduledTask> queue = new PriorityQueue<>();
   private long nowUs = 1_000_000;
   private long scheduled;
@@ -36,7 +39,7 @@ public final class SimScheduler {
   }
 
   public void afterMs(long delayMs, Runnable work) {
-    afterUs(delayMs * 1000, work);
+    afterUs(Math.min(delayMs, MAX_DELAY_MS) * 1000, work);
   }
 
   /** Runs the next task. Returns false if the queue is empty. */
@@ -48,7 +51,7 @@ public final class SimScheduler {
     if (due == null) {
       return false;
     }
-    nowUs = due.atUs;
+    nowUs = Math.max(nowUs, due.atUs);
     steps++;
     due.work.run();
     return true;
@@ -61,5 +64,13 @@ public final class SimScheduler {
       step();
     }
     nowUs = untilUs;
+  }
+
+  /**
+   * Advances the time without running any task, as if all machines were suspended. The tasks that
+   * have become due then run late, in their order.
+   */
+  public void skipMs(long ms) {
+    nowUs += ms * 1000;
   }
 }

@@ -8,6 +8,7 @@ import io.dure.sim.compaction.CompactionSimulation;
 import io.dure.sim.core.CoreSimulation;
 import io.dure.sim.group.GroupSimulation;
 import io.dure.sim.group.StreamsSimulation;
+import io.dure.sim.history.HistorySimulation;
 import io.dure.sim.mirror.MirrorSimulation;
 import io.dure.sim.node.LivenessSimulation;
 import io.dure.sim.node.NodeSimulation;
@@ -40,6 +41,7 @@ public record Level(String name, int weight, int patchSeeds, List<Simulation> si
           of("mirror", 2, new MirrorSimulation()),
           of("backup", 3, new BackupSimulation()),
           of("tiers", 3, new TiersSimulation()),
+          of("history", 4, new HistorySimulation()),
           of("combined", 6, new CombinedSimulation()));
 
   static Level of(String name, int weight, Simulation... simulations) {
