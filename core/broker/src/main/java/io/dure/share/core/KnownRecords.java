@@ -95,7 +95,8 @@ final class KnownRecords {
    */
   KnownRecords of(Page page, int mode) {
     List<Known> found = new ArrayList<>();
-    if (page.counts.delayed + page.counts.blocked > 0 && page.totals.delayed <= MAX_STORED) {
+    boolean mayWait = page.counts.delayed + page.counts.blocked > 0 || page.keys.length > 0;
+    if (mayWait && page.totals.delayed <= MAX_STORED) {
       for (int i = 0; i < page.size; i++) {
         var record = new PendingRecord(page, i);
         if (wouldStore(record)) {
@@ -122,8 +123,15 @@ final class KnownRecords {
   boolean wouldStore(PendingRecord record) {
     StateCounts all = record.page().totals;
     boolean keepsBlocked = all.blocked <= MAX_STORED && (all.delayed > 0 || !isEmpty());
+    // A record that has become due may still be unavailable, and no later one can pass it without
+    // its key.
+    boolean keepsDue =
+        record.is(PendingRecord.Flag.CHAINED)
+            && record.dueMs() > 0
+            && all.delayed + all.available <= MAX_STORED;
     return all.delayed <= MAX_STORED
-        && (record.state() == RecordState.DELAYED
+        && ((record.state() == RecordState.AVAILABLE && keepsDue)
+            || record.state() == RecordState.DELAYED
             || (record.state() == RecordState.BLOCKED && keepsBlocked));
   }
 

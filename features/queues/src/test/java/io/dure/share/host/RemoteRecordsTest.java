@@ -86,6 +86,27 @@ class RemoteRecordsTest {
   }
 
   @Test
+  void keyOfADueRecordOutlastsSeveralLeadersWhileTheStoreFails() {
+    create(true);
+    append(1, 1_000);
+    work(200);
+    log.offload();
+    log.fails = _ -> true;
+    node.reload(queue);
+    node.loop.advance(2_000);
+    append(1, DAY_MS);
+    work(200);
+    node.loop.advance(2_000);
+    // This stores the page while no fetch has set the first record aside.
+    assertThat(node.call(new ApplyRemedy(queue, 1, Remedy.SKIP, false)).message()).isEmpty();
+
+    node.reload(queue);
+    append(1, 0);
+
+    assertThat(work(3_000)).containsExactly(2L);
+  }
+
+  @Test
   void keyOfAnUnreadRecordStillBlocksLaterOnes() {
     create(true);
     append(1, 60_000);
