@@ -5,8 +5,10 @@ import io.dure.base.TopicId;
 import io.dure.controller.api.Command;
 import io.dure.metadata.PartitionImage;
 import io.dure.rpc.AdminRequest;
+import io.dure.rpc.QueueReport;
 import io.dure.runtime.loop.Async;
 import io.dure.sim.queue.History;
+import io.dure.sim.queue.QueueProfile;
 import io.dure.sim.store.FaultyStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,12 +135,22 @@ record LocalMoves(Run run, Workload workload, Model model) {
             "a record is written",
             () -> workload.writer.writeUnrelated(jobs, OptionalLong.empty()));
     run.await(
-        () -> "an unavailable old record delays no newer one, such as " + value,
+        () ->
+            "an unavailable old record delays no newer one, such as "
+                + value
+                + ": "
+                + describeQueue(),
         DELIVERY_TIMEOUT_MS,
         () -> model.queue.hasDelivered(value));
     site().log(() -> "has its store again");
     site().store.setFaults(run.profile().backup().faults());
     workload.resumeInput();
     run.coverage().count(Move.OUTAGE);
+  }
+
+  private QueueReport describeQueue() {
+    return run.retry(
+        "the queue is described",
+        () -> site().brokers.call(new AdminRequest.DescribeQueue(QueueProfile.GROUP)));
   }
 }
