@@ -176,10 +176,13 @@ final class Producer {
         rejected.error() == WireError.OUT_OF_ORDER_SEQUENCE_NUMBER
             ? !isNext || epochAt(at) < newestEpoch
             : Errors.forCode(rejected.error().code()).exception() instanceof RetriableException;
-    Violation.require(
-        isRetriable || stopped,
-        "a producer receives no fatal error",
-        () -> "%s returns %s to %s".formatted(at, rejected, this));
+    if (!isRetriable) {
+      // A permitted loss of records stops this producer, but is observed only after the turn.
+      String detail = "%s returns %s to %s".formatted(at, rejected, this);
+      Runnable check =
+          () -> Violation.require(stopped, "a producer receives no fatal error", () -> detail);
+      world.scheduler().afterUs(0, check);
+    }
   }
 
   private int epochAt(NodeIncarnation incarnation) {
