@@ -228,7 +228,11 @@ public final class Connections {
     @Override
     public void closeConnection(String reason) {
       // The dispatcher catches the exceptions of handlers, which would hide them from the run.
-      Violation.require(!reason.contains("handler for"), "every request is handled", () -> reason);
+      // After a fatal error, a real process would have exited before that.
+      Violation.require(
+          !reason.contains("handler for") || connection.process.isDead(),
+          "every request is handled",
+          () -> reason);
       fail(reason);
     }
   }
