@@ -60,6 +60,21 @@ class SegmentTimesTest {
     assertThat(retainedFrom()).isEqualTo(1);
   }
 
+  /** A flush that met the damage would stop the broker at every start, before any repair. */
+  @Test
+  void recoveryPointReadsNoRecordsWithoutTimestamps() {
+    write(MISSING);
+    log.close();
+    disk.flipBit("t-0/00000000000000000000.log", 65, 1);
+    PartitionLog reopened = PartitionLog.open(disk, "t-0", LogSettings.DEFAULT);
+    reopened.appendAsLeader(LogFixture.batch(1, 10, MISSING), 1, wallMs);
+
+    reopened.requestRecoveryPoint();
+    LogFixture.flush(reopened);
+
+    assertThat(reopened.flushedEnd()).isEqualTo(2);
+  }
+
   @Test
   void oldTimestampsInTheNextSegmentExpireNothing() {
     writeSegment(MISSING);

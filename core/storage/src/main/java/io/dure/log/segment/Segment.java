@@ -54,7 +54,10 @@ public final class Segment {
   private int lastIndexedAt;
   private long firstTimestamp = -1;
   private TimedOffset largest = NO_TIME;
-  private boolean isLargestKnown;
+
+  /** False for a segment that was closed before the start, until its batches have been read. */
+  private boolean isLargestKnown = true;
+
   private AbortedIndex.Checksum abortedSum = AbortedIndex.Checksum.NONE;
   private Optional<AbortedIndex> aborted = Optional.empty();
   private final ReadCheck readCheck;
@@ -75,6 +78,7 @@ public final class Segment {
         new Segment(disk, directory, extent.base(), extent.sizeBytes(), IndexFiles.Trust.ALL);
     segment.abortedSum = extent.aborted();
     segment.version = extent.version();
+    segment.isLargestKnown = false;
     return segment;
   }
 
@@ -351,6 +355,7 @@ public final class Segment {
     readCheck.truncateTo(position);
     firstTimestamp = position == 0 ? -1 : firstTimestamp;
     largest = largestBelow(offset, settings);
+    isLargestKnown = true;
     lastIndexedAt = indexes(settings).offsets().lastPosition();
   }
 
@@ -378,7 +383,7 @@ public final class Segment {
     if (endOffset < segmentEnd) {
       return largestBelow(endOffset, settings);
     }
-    if (!isLargestKnown && largest.timestampMs() < 0 && sizeBytes > 0) {
+    if (!isLargestKnown && sizeBytes > 0) {
       largest = largestBelow(segmentEnd, settings);
       isLargestKnown = true;
     }
