@@ -31,9 +31,4 @@ public final class CombinedSimulation implements Simulation {
   public List<String> details(Stats stats) {
     return Coverage.report(stats.others());
   }
-
-  /** Runs a seed and throws on a violation. Called by {@link io.dure.sim.SabotageMain}. */
-  public static void check(long seed) {
-    new CombinedSimulation().run(seed, Trace.DISCARD);
-  }
 }

@@ -78,6 +78,7 @@ public final class FaultyCluster {
         new NodeWorld(
             scheduler, seed, sink, Map.of(), OptionalInt.of(nodeCount), _ -> NodeFaults.NONE);
     world.skipReplicaChecks();
+    world.forbidDiskFaults();
     world.addresses().settle();
     return new FaultyCluster(world);
   }

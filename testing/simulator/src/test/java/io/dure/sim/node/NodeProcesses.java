@@ -195,9 +195,7 @@ final class NodeProcesses {
 
   private void onFatalError(NodeId node) {
     Violation.require(
-        !world.faults().equals(NodeFaults.NONE),
-        "no node stops without a disk fault",
-        node::toString);
+        world.mayHaveDiskFaults(), "no node stops without a disk fault", node::toString);
     if (world.damagedDisks().isDamaged(node)) {
       world.counts().damagedStops++;
     } else {

@@ -57,6 +57,7 @@ final class NodeWorld {
   private final Clients clients;
   private final RunCounts counts = new RunCounts();
   private boolean checksReplicas = true;
+  private boolean mayHaveDiskFaults = true;
   private boolean faultsEnded;
   private final BudgetScenario budgets;
 
@@ -222,6 +223,14 @@ final class NodeWorld {
 
   void skipReplicaChecks() {
     checksReplicas = false;
+  }
+
+  void forbidDiskFaults() {
+    mayHaveDiskFaults = false;
+  }
+
+  boolean mayHaveDiskFaults() {
+    return mayHaveDiskFaults;
   }
 
   boolean checksReplicas() {
