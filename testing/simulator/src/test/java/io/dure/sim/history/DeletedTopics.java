@@ -16,6 +16,9 @@ import org.apache.kafka.common.protocol.Errors;
 final class DeletedTopics {
   private record Deletion(String name, TopicId id, long sentMs, long confirmedMs) {}
 
+  /** The time for which a disk can stay full after the faults have ended. */
+  private static final long FULL_DISK_MS = 2_000;
+
   private final Run run;
   private final List<Deletion> deletions = new ArrayList<>();
 
@@ -66,7 +69,7 @@ final class DeletedTopics {
         } else {
           // The faults include full disks, which end the window early.
           require(
-              run.hadFaultsSince(deletion.sentMs()),
+              run.hadFaultsSince(deletion.sentMs() - FULL_DISK_MS),
               "a deleted topic is kept for its restore window",
               deletion::toString);
         }

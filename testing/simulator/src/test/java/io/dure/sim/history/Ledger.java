@@ -167,6 +167,16 @@ final class Ledger {
         .orElse(end());
   }
 
+  /** Returns a lower bound for the size of the batches between two batch boundaries. */
+  long minBytes(long from, long to) {
+    return wasEverCompacted()
+        ? 0
+        : between(from, to).stream()
+            .filter(it -> it.offset() == it.batch().baseOffset())
+            .mapToLong(it -> it.batch().sizeInBytes())
+            .sum();
+  }
+
   boolean wasEverCompacted() {
     return run.settings.since(topic, 0).stream().anyMatch(SettingHistory.View::compacts);
   }

@@ -84,8 +84,9 @@ final class ProducerRules {
         .orElseGet(() -> pause.latestWriteMs(run, replica, last));
   }
 
+  /** Reads the table directly, because DescribeProducers would first remove expired entries. */
   private static List<Long> idsIn(Replica replica) {
-    return replica.log().producerStates().stream().map(ProducerState::producerId).toList();
+    return replica.log().producers().states().stream().map(ProducerState::producerId).toList();
   }
 
   private Map<Long, Entry> lastEntries() {

@@ -30,9 +30,13 @@ record Replica(NodeId node, PartitionLog log, long highWatermark, boolean leads)
       return batches.getLast().nextOffset();
     }
 
-    /** Returns the largest timestamp of the first batch, which is -1 if it has none. */
+    /** Returns the largest timestamp of the first batch that has one, or -1. */
     long firstTimestampMs() {
-      return batches.getFirst().maxTimestamp();
+      return batches.stream()
+          .mapToLong(RecordBatch::maxTimestamp)
+          .filter(it -> it >= 0)
+          .findFirst()
+          .orElse(-1);
     }
 
     OptionalLong largestTimestampMs() {

@@ -17,7 +17,7 @@ final class RestorePoints {
 
   RestorePoints(Run run) {
     this.run = run;
-    run.store.onChange(change -> {
+    run.storeListeners.add(change -> {
       int at = change.url().indexOf(Keys.POINTS);
       if (at >= 0) {
         onChange(

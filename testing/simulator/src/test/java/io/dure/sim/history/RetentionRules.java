@@ -20,17 +20,18 @@ final class RetentionRules {
   private final Run run;
   private final Ledger ledger;
   private final CompactionRules compaction;
+  private final Uploads uploads;
 
   /** The highest log start offset so far, of both tiers together. */
   private long start;
 
   private long localStart;
-  private long offloadedMs;
 
   RetentionRules(Run run, Ledger ledger, CompactionRules compaction) {
     this.run = run;
     this.ledger = ledger;
     this.compaction = compaction;
+    uploads = new Uploads(run, ledger);
   }
 
   long start() {
@@ -106,7 +107,6 @@ final class RetentionRules {
         "the disks keep the records within the local limits",
         () -> ledger.topic + " has offloaded " + entry);
     run.events.count(Event.RECORDS_OFFLOADED);
-    offloadedMs = run.wallMs();
   }
 
   /** As in Kafka, a segment with a timestamp in the future has the age of its file. */
@@ -140,17 +140,15 @@ final class RetentionRules {
     long diskStart = leader.log().startOffset();
     List<Entry> remote = ledger.between(remote().logStart(diskStart), diskStart);
     if (!remote.isEmpty()) {
-      long newestMs =
-          remote.stream()
-              .mapToLong(it -> it.hasTimestamp() ? it.timestampMs() : offloadedMs)
-              .max()
-              .orElseThrow();
+      long newestMs = uploads.newestMsAround(remote.getFirst().offset());
+      long remoteBytes = ledger.minBytes(uploads.endAround(remote.getFirst().offset()), diskStart);
       long localBytes =
           segments.stream()
               .filter(it -> it.base() >= diskStart)
               .mapToLong(Replica.Segment::sizeBytes)
               .sum();
-      if (!view.isTiered() || mustDelete(view, pause.untilMs() - newestMs, localBytes)) {
+      if (!view.isTiered()
+          || mustDelete(view, pause.untilMs() - newestMs, remoteBytes + localBytes)) {
         return Optional.of(ledger.topic + " has remote records from " + remote.getFirst());
       }
     }

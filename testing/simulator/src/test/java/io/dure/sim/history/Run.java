@@ -15,6 +15,7 @@ import io.dure.sim.Trace;
 import io.dure.sim.broker.BrokerCluster;
 import io.dure.sim.node.FaultyCluster;
 import io.dure.sim.settings.SettingDraws;
+import io.dure.sim.store.FaultyStore;
 import io.dure.sim.store.StoreContents;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,6 +41,7 @@ final class Run extends BrokerCluster {
 
   final SettingHistory settings = new SettingHistory(this::wallMs);
   final SettingDraws draws;
+  final List<Consumer<FaultyStore.Change>> storeListeners = new ArrayList<>();
   final EventCounts<Event> events = new EventCounts<>(Event.class);
   final EventCounts<RecordSource.Timestamps> timestamps =
       new EventCounts<>(RecordSource.Timestamps.class);
@@ -63,6 +65,7 @@ final class Run extends BrokerCluster {
     trace = new Trace(scheduler, sink);
     draws = SettingDraws.all(rng.split());
     cluster.skipReplicaChecks();
+    store.onChange(change -> storeListeners.forEach(it -> it.accept(change)));
   }
 
   /** Replaces the observation of all logs, because each topic has a {@link Ledger}. */
