@@ -61,7 +61,7 @@ record Operator(Run run) {
     Map<String, String> file = new TreeMap<>(BASELINE);
     if (hasBackup) {
       file.put(BackupKeys.URL.key(), RestorePoints.URL);
-      file.put(BackupKeys.INTERVAL_MS.key(), "1000");
+      file.put(BackupKeys.INTERVAL_MS.key(), "400");
     }
     file.putAll(run.draws.subset(Scope.NODE));
     configure(file);
@@ -120,6 +120,9 @@ record Operator(Run run) {
       own.put(TopicKeys.REMOTE_STORAGE_ENABLE.key(), "true");
       draw.accept(
           run.rng.chance(500) ? TopicKeys.LOCAL_RETENTION_MS : TopicKeys.LOCAL_RETENTION_BYTES);
+      if (run.rng.chance(500)) { // most drawn limits would keep the few records on the disks
+        own.put(TopicKeys.LOCAL_RETENTION_BYTES.key(), "0");
+      }
     } else if (run.rng.chance(800)) {
       draw.accept(TopicKeys.CLEANUP_POLICY);
     }

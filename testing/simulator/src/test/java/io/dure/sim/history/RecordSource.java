@@ -1,7 +1,6 @@
 package io.dure.sim.history;
 
 import io.dure.sim.SimRng;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -44,8 +43,10 @@ final class RecordSource {
   RecordSource(Run run) {
     this.run = run;
     rng = run.rng.split();
+    Timestamps drawn = rng.pick(List.of(Timestamps.values()));
+    // A topic would reject most extreme timestamps, and missing ones have rules of their own.
     usualTimestamps =
-        rng.pick(List.copyOf(EnumSet.complementOf(EnumSet.of(Timestamps.EXTREME_TIMESTAMPS))));
+        drawn == Timestamps.EXTREME_TIMESTAMPS ? Timestamps.MISSING_TIMESTAMPS : drawn;
     unusualPerMille = rng.pick(List.of(0, 0, 30, 400));
     distanceMs = rng.anyMagnitude(60_000, YEAR_MS);
     keys = rng.pick(List.of(Keys.values()));
