@@ -59,6 +59,8 @@ class CommandLineTest {
   void addressWithInvalidPortIsRejected() {
     assertThat(run("topic", "list", "-b", "somewhere:port")).isEqualTo(1);
     assertThat(errors.toString()).contains("-b expects HOST:PORT, but got somewhere:port");
+    assertThat(run("topic", "list", "-b", "127.0.0.1:99999")).isEqualTo(1);
+    assertThat(errors.toString()).contains("-b expects a port of at most 65535");
   }
 
   @Test

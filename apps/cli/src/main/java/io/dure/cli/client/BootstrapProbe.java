@@ -78,7 +78,7 @@ final class BootstrapProbe {
         case Result.NeedsTls _ ->
             throw new CommandException(
                 ("the broker at %s requires TLS%nPass the client settings with"
-                        + " --command-config FILE (security.protocol=SSL, ssl.truststore.location=…).")
+                        + " --command-config FILE (security.protocol=SSL or SASL_SSL, ssl.truststore.location=…).")
                     .formatted(address));
         case Result.TlsFailed(String why) ->
             throw new CommandException(

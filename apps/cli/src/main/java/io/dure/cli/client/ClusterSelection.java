@@ -79,6 +79,9 @@ public record ClusterSelection(
     if (!address.matches("[^\\s\"';]+:\\d{1,5}")) {
       throw new CommandException(source + " expects HOST:PORT, but got " + address);
     }
+    if (Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)) > 65_535) {
+      throw new CommandException(source + " expects a port of at most 65535, but got " + address);
+    }
   }
 
   /** Appends Kafka's default port to each of the comma-separated addresses that has no port. */
