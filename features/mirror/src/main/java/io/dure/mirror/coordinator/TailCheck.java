@@ -7,6 +7,7 @@ import io.dure.metadata.PartitionImage;
 import io.dure.mirror.source.MirrorServices;
 import io.dure.mirror.source.SourcePartition;
 import io.dure.mirror.verify.VerifiedStops;
+import io.dure.mirror.verify.Verifier;
 import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorFinding.Code;
 import io.dure.rpc.MirrorRequest;
@@ -14,13 +15,16 @@ import io.dure.rpc.Verification;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Async.Unit;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /** Has the leaders compare the last records of sealed partitions with the source. */
 final class TailCheck {
-  private static final int CONCURRENT_PARTITIONS = 8;
+
   private static final int ATTEMPTS = 3;
 
   private final Round round;
@@ -33,7 +37,16 @@ final class TailCheck {
   /** Returns the blockers. No further partition is compared after the first. */
   static Async<List<MirrorFinding>> run(Round round, List<MirrorTopics.Partition> partitions) {
     var check = new TailCheck(round);
-    return Async.each(partitions, CONCURRENT_PARTITIONS, it -> check.attempt(it, ATTEMPTS))
+    // The time in a leader's queue would count toward the timeout, which a slow source would then
+    // always exceed.
+    Map<Optional<NodeId>, List<MirrorTopics.Partition>> byLeader =
+        partitions.stream()
+            .collect(
+                Collectors.groupingBy(
+                    it -> check.leaderOf(it.id()), LinkedHashMap::new, Collectors.toList()));
+    return Async.all(
+            byLeader.values(),
+            led -> Async.each(led, Verifier.MAX_ACTIVE_PARTS, it -> check.attempt(it, ATTEMPTS)))
         .map(_ -> check.blockers);
   }
 
@@ -56,8 +69,12 @@ final class TailCheck {
         });
   }
 
+  private Optional<NodeId> leaderOf(PartitionId partition) {
+    return round.image().partition(partition).flatMap(PartitionImage::leader);
+  }
+
   private Async<Verification> compare(PartitionId partition, UUID run, int part) {
-    Optional<NodeId> leader = round.image().partition(partition).flatMap(PartitionImage::leader);
+    Optional<NodeId> leader = leaderOf(partition);
     if (leader.isEmpty()) {
       return Async.of(Verification.failed("it has no leader in this cluster"));
     }

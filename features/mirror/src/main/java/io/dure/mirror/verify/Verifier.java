@@ -24,7 +24,9 @@ public final class Verifier {
   static final int MAX_FULL_RUNS = 8;
 
   private static final int MAX_RUNS = 256;
-  private static final int MAX_ACTIVE_PARTS = 2;
+
+  /** Further requests wait in a queue. */
+  public static final int MAX_ACTIVE_PARTS = 2;
 
   /** A run is dropped if its next part is not requested within this time. */
   private static final long IDLE_MS = 10_000;

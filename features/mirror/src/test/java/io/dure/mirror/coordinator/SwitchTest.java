@@ -10,6 +10,7 @@ import io.dure.mirror.core.SourceRange;
 import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;
+import io.dure.mirror.verify.Verifier;
 import io.dure.model.CopyStop;
 import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorPhase;
@@ -17,6 +18,7 @@ import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.SyncStatus;
 import io.dure.rpc.TypedRequest;
 import io.dure.rpc.Verification;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -289,6 +291,22 @@ class SwitchTest {
     node.promote();
     node.loop.advance(5_000);
 
+    assertThat(node.mirror().finished()).isTrue();
+  }
+
+  /** Behind a source's quota, a request that waited in the leader's queue would time out. */
+  @Test
+  void leaderGetsOnlyTheComparisonsThatItExecutesAtOnce() {
+    List<Long> pending = new ArrayList<>();
+    node.before(
+        MirrorRequest.Verify.class,
+        () ->
+            pending.add(node.sent.stream().filter(MirrorRequest.Verify.class::isInstance).count()));
+
+    node.promote();
+    node.loop.advance(ENOUGH_MS);
+
+    assertThat(pending).containsExactly((long) Verifier.MAX_ACTIVE_PARTS);
     assertThat(node.mirror().finished()).isTrue();
   }
 
