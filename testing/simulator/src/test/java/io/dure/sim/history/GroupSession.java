@@ -9,6 +9,7 @@ import io.dure.config.GroupKeys;
 import io.dure.metadata.PartitionImage;
 import io.dure.sim.broker.Client;
 import io.dure.sim.broker.CompleteBrokers;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
@@ -40,16 +41,17 @@ record GroupSession(Run run, String topic) {
         "a member has the heartbeat interval of its group",
         () -> intervalMs + " ms");
     List<Integer> epochs = coordinatorEpochs();
+    List<StepException> outages = new ArrayList<>();
     run.skipMs(sessionMs - 500L);
     run.scheduler.runForMs(200);
     require(
-        hasMember() || run.wallMs() - sentMs >= sessionMs,
+        hasMember(outages) || run.wallMs() - sentMs >= sessionMs,
         "a member stays for its session timeout",
         () -> sessionMs + " ms");
     long deadlineMs = run.wallMs() + DETECTION_MS;
-    while (hasMember()) {
-      if (!epochs.equals(coordinatorEpochs())) {
-        return; // as in Kafka, a new coordinator begins a new session
+    while (hasMember(outages)) {
+      if (!epochs.equals(coordinatorEpochs()) || !outages.isEmpty()) {
+        return; // as in Kafka, a coordinator that loads its state again begins a new session
       }
       require(
           run.wallMs() < deadlineMs,
@@ -90,7 +92,7 @@ record GroupSession(Run run, String topic) {
                 }));
   }
 
-  private boolean hasMember() {
+  private boolean hasMember(List<StepException> outages) {
     var request = new ConsumerGroupDescribeRequestData().setGroupIds(List.of(GROUP));
     return run.complete(
         "the group is described",
@@ -100,7 +102,8 @@ record GroupSession(Run run, String topic) {
                 .map(it -> it.groups().getFirst())
                 .map(it ->
                     Run.outcome(it.errorCode(), List.of(Errors.GROUP_ID_NOT_FOUND)) == Errors.NONE
-                        && !it.members().isEmpty()));
+                        && !it.members().isEmpty())
+                .onFailure(outages::add));
   }
 
   private Optional<CompleteBrokers.Broker> coordinator() {

@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Checks the share groups of the mirroring cluster after the last switch. */
+/**
+ * Checks the share groups of the mirroring cluster after the last switch. As in Kafka, a queue may
+ * pass the records below the log start offset.
+ */
 final class QueueRules {
   private final FaultyCluster cluster;
   private final Brokers brokers;
@@ -86,7 +89,7 @@ final class QueueRules {
     long end = log.seal().orElseThrow().end();
     List<Optional<State>> states = queue.of(log.original).since(0);
     log.require(
-        start == 0
+        start <= log.start()
             || states.stream().anyMatch(it -> it.isPresent() && start <= next(queue, it, end)),
         "a queue skips only records that the source's queue has passed",
         () -> "%s starts at %d after %s".formatted(queue.id, start, states));
@@ -121,7 +124,7 @@ final class QueueRules {
     Supplier<String> details =
         () -> "%s starts at %s instead of %s".formatted(queue.id, stored, states);
     log.require(
-        states.stream().anyMatch(it -> start <= next(queue, it, end)),
+        start <= log.start() || states.stream().anyMatch(it -> start <= next(queue, it, end)),
         "a promotion skips no waiting record of a queue",
         details);
     // Workers on the source are a difference that the operator may have accepted.
@@ -129,7 +132,9 @@ final class QueueRules {
         && !period.accepts(queue.id, Code.RECORDS_REDELIVERED, Code.GROUP_SETTINGS_NOT_COPIED)) {
       log.require(
           states.stream()
-              .anyMatch(it -> start == next(queue, it, end) && it.orElseThrow().completed() == 0),
+              .anyMatch(it ->
+                  Math.max(start, log.start()) == Math.max(next(queue, it, end), log.start())
+                      && it.orElseThrow().completed() == 0),
           "a promotion repeats no completed record of a queue",
           details);
       source.coverage.count(Coverage.Case.EQUAL_QUEUES);

@@ -2,9 +2,7 @@ package io.dure.sim.queue;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.broker.BrokerAssembly;
 import io.dure.broker.NodeCluster;
-import io.dure.broker.operation.Operations;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareSummary;
 import io.dure.runtime.loop.Loop;
@@ -18,11 +16,19 @@ import io.dure.sim.node.FaultyCluster;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 
 /** Lets the clients of a share group find brokers, and gives the brokers different clocks. */
 final class Brokers implements FaultyCluster.Listener {
   /** One process. Clients keep talking to it until they notice that it is gone. */
-  record Broker(SimNode sim, ShareGroupApis groups, Operations table, SharePartitions deliveries) {}
+  record Broker(
+      CompleteBrokers.Broker complete, ShareGroupApis groups, SharePartitions deliveries) {
+    SimNode sim() {
+      return complete.sim();
+    }
+  }
 
   private final FaultyCluster cluster;
   private final CompleteBrokers complete;
@@ -51,11 +57,9 @@ final class Brokers implements FaultyCluster.Listener {
   public void onStart(SimNode sim, NodeCluster view) {
     long maxSkewMs = profile.maxSkewMs();
     sim.setClockSkewMs(skewsMs.computeIfAbsent(sim.id(), _ -> rng.between(-maxSkewMs, maxSkewMs)));
-    BrokerAssembly assembly = complete.onStart(sim, view).assembly();
-    ShareFeature share = assembly.feature(ShareFeature.class);
-    brokers.put(
-        sim.id(),
-        new Broker(sim, share.groups(), assembly.handlers().operations(), share.partitions()));
+    CompleteBrokers.Broker broker = complete.onStart(sim, view);
+    ShareFeature share = broker.assembly().feature(ShareFeature.class);
+    brokers.put(sim.id(), new Broker(broker, share.groups(), share.partitions()));
   }
 
   @Override
@@ -79,6 +83,21 @@ final class Brokers implements FaultyCluster.Listener {
     Loop loop = asked.sim().loop();
     loop.execute(() -> asked.groups().localSummaries(loop, summaries::putAll));
     return Optional.ofNullable(summaries.get(key));
+  }
+
+  /** Sends a heartbeat on a connection of its own. Its response may be lost. */
+  void heartbeat(
+      Broker to,
+      ShareGroupHeartbeatRequestData request,
+      Consumer<ShareGroupHeartbeatResponseData> done) {
+    send(
+        to,
+        () ->
+            complete
+                .connect("worker")
+                .<ShareGroupHeartbeatResponseData>call(Optional.of(to.complete()), 1, request)
+                .accept(it -> respond(() -> done.accept(it)))
+                .start());
   }
 
   /** Runs a request on a broker's event loop, after a network delay. */

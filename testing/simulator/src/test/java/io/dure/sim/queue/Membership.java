@@ -1,18 +1,13 @@
 package io.dure.sim.queue;
 
 import io.dure.base.PartitionId;
-import io.dure.broker.request.Reply;
-import io.dure.broker.request.RequestContext;
 import io.dure.sim.SimScheduler;
-import io.dure.sim.Violation;
 import io.dure.sim.broker.Client;
 import io.dure.sim.queue.Brokers.Broker;
 import io.dure.wire.WireError;
 import java.util.List;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 
 /** The heartbeats of one worker. */
 final class Membership {
@@ -70,7 +65,7 @@ final class Membership {
   }
 
   private void heartbeat(Broker coordinator) {
-    var handler = coordinator.table().handlerOf(ApiKeys.SHARE_GROUP_HEARTBEAT).orElseThrow();
+
     String member = memberId();
     var request =
         new ShareGroupHeartbeatRequestData()
@@ -78,25 +73,7 @@ final class Membership {
             .setMemberId(member)
             .setMemberEpoch(epoch)
             .setSubscribedTopicNames(List.of(QueueProfile.TOPIC));
-    var reply =
-        new Reply<ApiMessage>() {
-          @Override
-          public void send(ApiMessage response) {
-            brokers.respond(() -> onResponse(member, (ShareGroupHeartbeatResponseData) response));
-          }
-
-          @Override
-          public void completeWithoutResponse() {
-            throw new Violation("a heartbeat has no response");
-          }
-
-          @Override
-          public void closeConnection(String reason) {
-            throw new Violation("a heartbeat closes the connection: " + reason);
-          }
-        };
-    var context = RequestContext.ofNode((short) 1, coordinator.sim().loop());
-    brokers.send(coordinator, () -> handler.handle(request, context, reply));
+    brokers.heartbeat(coordinator, request, it -> onResponse(member, it));
   }
 
   private void onResponse(String member, ShareGroupHeartbeatResponseData response) {

@@ -309,6 +309,8 @@ final class Worker {
     after(TIMEOUT_MS, this::onFailure);
     Broker broker = rng.below(4) == 0 ? brokers.leaderOf(key.partition()).orElse(from) : from;
     String member = membership.memberId();
+    // A former leader does not know the offsets that its successor has delivered, as in Kafka.
+    Errors unknownOffset = broker.equals(from) ? Errors.NONE : Errors.INVALID_REQUEST;
     var types = new LinkedHashMap<Held, Acknowledgement.Type>();
     held.forEach(record -> types.put(record, outcomeOf(record)));
     List<Held> renewed =
@@ -342,7 +344,8 @@ final class Worker {
                   broker.sim().loop(),
                   error -> {
                     error.ifPresent(it ->
-                        Client.requireNotFatal(it.error().code(), Errors.INVALID_RECORD_STATE));
+                        Client.requireNotFatal(
+                            it.error().code(), Errors.INVALID_RECORD_STATE, unknownOffset));
                     if (error.isEmpty()) {
                       history.confirm(call);
                     } else if (error.get().error() == WireError.INVALID_RECORD_STATE) {
