@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 /** The results and the output of {@link SimRunner}. A shutdown hook may print them at any time. */
 final class SimReport {
   private static final int LISTED_FAILURES = 20;
+  private static final int LINE_CHARS = 120;
 
   /** The sums of one simulation. {@code stats} covers only the seeds that passed. */
   record Totals(long seeds, long failures, long spentNs, Stats stats) {
@@ -89,7 +90,8 @@ final class SimReport {
 
   synchronized void printResults() {
     totals.forEach((simulation, sum) -> {
-      out.printf("%n%s: %s%n", simulation.name(), simulation.summary(sum.stats()));
+      out.println();
+      printList(simulation.name() + ": " + simulation.summary(sum.stats()));
       simulation.details(sum.stats()).forEach(out::println);
     });
     out.printf("%n%-16s %9s %7s %8s %14s%n", "Simulation", "Seeds", "Failed", "Seconds", "Steps");
@@ -120,7 +122,20 @@ final class SimReport {
       }
     });
     out.printf("%n%s%n", lines.isEmpty() ? "Every counted event occurred." : "Never occurred:");
-    lines.forEach(line -> out.println("  " + line));
+    lines.forEach(line -> printList("  " + line));
+  }
+
+  /** Prints a list, and breaks its lines after commas. */
+  private void printList(String list) {
+    var line = new StringBuilder();
+    for (String item : list.split("(?<=,)(?= )", -1)) {
+      if (!line.isEmpty() && line.length() + item.length() > LINE_CHARS) {
+        out.println(line);
+        line = new StringBuilder("   ");
+      }
+      line.append(item);
+    }
+    out.println(line);
   }
 
   private String describeSeeds() {

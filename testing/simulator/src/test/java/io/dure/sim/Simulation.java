@@ -1,6 +1,7 @@
 package io.dure.sim;
 
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
@@ -81,9 +82,12 @@ public interface Simulation {
     @Override
     public String toString() {
       var text =
-          new StringBuilder(
-              "%,d steps, %,d records committed, %,d epochs, %,d messages, %,d s of virtual time"
-                  .formatted(steps, committed, elections, messages, virtualMs / 1000));
+          new StringBuilder("%,d steps, %,d s of virtual time".formatted(steps, virtualMs / 1000));
+      // Not every simulation counts these.
+      new TreeMap<>(
+              Map.of("records committed", committed, "epochs", elections, "messages", messages))
+          .forEach(
+              (name, count) -> text.append(count == 0 ? "" : ", %,d %s".formatted(count, name)));
       others.forEach((name, count) -> text.append(", %,d %s".formatted(count, name)));
       return text.toString();
     }

@@ -10,7 +10,7 @@ public final class BackupSimulation implements Simulation {
   /** The events that also occur in {@link TiersSimulation}. */
   static final List<String> STORE_EVENTS =
       List.of(
-          "runs that begin at dure.version 1",
+          "runs that begin at an earlier dure.version",
           "objects missing",
           "objects truncated",
           "losses reported",
