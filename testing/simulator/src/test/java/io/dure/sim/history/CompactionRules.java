@@ -174,13 +174,14 @@ final class CompactionRules {
   }
 
   /**
-   * Notes what has expired in a partition's only replica, while no pass is running. As in Kafka,
-   * that alone starts no pass.
+   * Notes what has expired in a partition's only replica by the end of a pause. As in Kafka, that
+   * alone starts no pass.
    */
-  void noteExpired(PartitionLog log) {
+  void noteExpired(PartitionLog log, Pause pause) {
     List<Long> offsets = new ArrayList<>();
-    for (RecordBatch batch : Replica.read(log, log.startOffset(), log.cleanedEnd())) {
-      if (batch.deleteHorizonMs().orElse(Long.MAX_VALUE) <= run.wallMs()) {
+    for (RecordBatch batch : Replica.read(log, log.startOffset(), log.endOffset())) {
+      if (batch.nextOffset() <= log.cleanedEnd()
+          && batch.deleteHorizonMs().orElse(Long.MAX_VALUE) < pause.untilMs()) {
         ledger.between(batch.baseOffset(), batch.nextOffset()).stream()
             .filter(it -> it.isMarker() || !it.record().hasValue())
             .forEach(it -> offsets.add(it.offset()));

@@ -126,7 +126,7 @@ final class Topic {
   void onSettled(Pause pause, boolean wasFinalized) {
     if (run.hasOneBroker()) {
       if (run.isFrequent(StorageKeys.COMPACTION_CHECK_MS)) {
-        currentLogs().forEach(compaction::noteExpired);
+        currentLogs().forEach(it -> compaction.noteExpired(it, pause));
       }
       if (wasFinalized
           && replicas().stream().allMatch(it -> it.log().bytesSinceCheckpoint() == 0)) {
