@@ -7,6 +7,7 @@ import io.dure.group.member.PartitionSet;
 import io.dure.group.streams.Application.Kind;
 import io.dure.group.streams.TaskAssignor.Candidate;
 import io.dure.group.streams.TaskKey.Role;
+import io.dure.sim.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks the assignor's properties on random groups, and compares it with Kafka's. */
 class TaskAssignorTest {
-  private static final int SEEDS = Integer.getInteger("assignor.seeds", 30);
+  private static final int SEEDS = Seeds.atLeast(30);
   private static final int STEPS = 12;
 
   /** The processes of the random groups. */

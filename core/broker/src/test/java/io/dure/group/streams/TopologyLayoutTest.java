@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.group.streams.Topology.Copartitioning;
 import io.dure.group.streams.Topology.InternalTopic;
 import io.dure.group.streams.Topology.Subtopology;
+import io.dure.sim.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -152,7 +153,7 @@ class TopologyLayoutTest {
   @Tag("slow")
   void randomTopologiesHaveKafkasPartitionCountsAndStatuses() {
     var statuses = new TreeSet<String>();
-    for (int seed = 0; seed < Integer.getInteger("topology.seeds", 1_000); seed++) {
+    for (int seed = 0; seed < Seeds.atLeast(1_000); seed++) {
       var random = new Random(seed * 7919L);
       var topics = new TreeMap<String, Integer>();
       Topology topology = random(random, topics);
