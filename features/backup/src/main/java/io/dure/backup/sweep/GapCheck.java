@@ -52,8 +52,22 @@ record GapCheck(
           if (!spans.stream().filter(suspected::isIn).allMatch(it -> it.isCompleteAt(ownUrl))) {
             return Async.of(found);
           }
-          return ofPoints(suspected).map(gaps -> combined(found, gaps));
+          Gap needed = suspected.upTo(neededEnd(affected));
+          return needed.from() < needed.end()
+              ? ofPoints(needed).map(gaps -> combined(found, gaps))
+              : Async.of(found);
         });
+  }
+
+  /**
+   * A restored series is copied only as far as its spans need it, and no point has its later
+   * offsets.
+   */
+  private static long neededEnd(List<Span> affected) {
+    return affected.stream()
+        .mapToLong(it -> it.isRestored() ? it.end() : Long.MAX_VALUE)
+        .max()
+        .orElse(Long.MAX_VALUE);
   }
 
   private static Finding within(GapException e, Span span) {

@@ -7,9 +7,12 @@ import io.dure.backup.store.Workers;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.broker.request.InternalTopics;
+import io.dure.config.BackupKeys;
 import io.dure.log.format.BatchFormat;
+import io.dure.metadata.backup.BackupClaim;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.backup.RemoteRange.Span;
+import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
 import io.dure.model.RestoreGap;
 import io.dure.model.RestoreOptions;
@@ -135,6 +138,34 @@ class BorrowedHistoryTest extends SweepScenario {
 
     assertThat(rangeOfCopy().end()).isEqualTo(2);
     assertThat(values("copy", 0)).containsExactly("plain");
+  }
+
+  @Test
+  void chunksAfterABorrowedSpanAreNotMissed() {
+    String large = "k=" + "x".repeat(9_000);
+    create(large, large);
+    site.restartWith(BackupKeys.RETENTION_MS, 3_600_000, site.cluster.voters());
+    offload(1);
+    // The range advances before the local start, and a point falls between the two.
+    site.configure("t", "local.retention.bytes", "1000000");
+    site.produce("t", large, large, large);
+    Chunk last = site.point().range("t", 0).last().orElseThrow();
+    request(
+        range()
+            .plus(
+                Span.of(site.url(), last, range().end(), last.end(), 0, site.wallMs()), List.of()),
+        site.image().partition(id()).orElseThrow().epoch(),
+        site.image().backup().claim().map(BackupClaim::token));
+    assertThat(range().end()).isEqualTo(5);
+
+    restore(AS_COPY);
+    site.point();
+    site.await("the copy", () -> rangeOfCopy().spans().getFirst().isCompleteAt(site.url()));
+    site.point();
+    site.cluster.runForMs(500);
+
+    assertThat(damage()).isEmpty();
+    assertThat(values("copy", 0)).hasSize(5);
   }
 
   @Test
