@@ -198,6 +198,12 @@ public final class PartitionAppends {
   Optional<AppendOutcome.Rejected> copyRejection(long producerId) {
     ClusterImage image = services.metadata().image();
     TopicId topic = host.id().topic();
+    if (image.topic(topic).isEmpty()) {
+      // The restrictions have been erased with the topic, but this loop has not closed the replica
+      // yet.
+      return Optional.of(
+          partition.rejected(WireError.UNKNOWN_TOPIC_OR_PARTITION, "the topic has been deleted"));
+    }
     Optional<String> readOnly = CopiedTopics.readOnlyReason(image, topic);
     if (readOnly.isPresent()) {
       // A switch or restore may have completed without this broker knowing yet, so clients retry.
