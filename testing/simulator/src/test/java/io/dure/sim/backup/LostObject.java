@@ -118,8 +118,12 @@ final class LostObject implements Incident {
     if (!site.health.hasSeenDamage() && isHarmless()) {
       // Few points are stored during the faults, so the first loss has often had no effect.
       lost.ifPresent(site.store.contents()::putBack);
+      Optional<String> first = lost;
       rules.awaitNewPoint();
-      lose();
+      // The first loss may have happened only during this wait.
+      if (lost.equals(first)) {
+        lose();
+      }
     }
     site.await(
         "the lost object is reported, unless it is no longer needed",
