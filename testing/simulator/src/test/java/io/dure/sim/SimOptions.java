@@ -25,7 +25,7 @@ record SimOptions(List<Level> levels, long firstSeed, Extent extent) {
   static String usage(List<Level> levels) {
     return """
     Usage: ./dev sim [OPTIONS]
-      --minutes N    runs new seeds for this time, such as 60 or 0.5
+      --minutes N    runs new seeds for this time, such as 60 or 0.5, and at least one of each simulation
       --seeds N      runs N seeds of each simulation (default: 1000)
       --seed S       repeats one seed, and prints its trace
       --from S       the first seed (default: 0, or a random one with --minutes)

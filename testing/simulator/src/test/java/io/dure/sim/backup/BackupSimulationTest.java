@@ -17,6 +17,7 @@ class BackupSimulationTest {
 
   @Test
   @Tag("seeds")
+  @Tag("slow")
   void backupKeepsItsGuaranteesForEverySeed() {
     Seeds.fromProperties(SOAK_SEEDS)
         .limit(Seeds.scaled(SOAK_SEEDS))

@@ -20,6 +20,7 @@ class MirrorSimulationTest {
 
   @Test
   @Tag("seeds")
+  @Tag("slow")
   void mirrorKeepsItsGuaranteesForEverySeed() {
     List<Long> seeds =
         Seeds.fromProperties(SOAK_SEEDS).limit(Seeds.scaled(SOAK_SEEDS)).boxed().toList();
