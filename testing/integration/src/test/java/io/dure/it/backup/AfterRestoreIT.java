@@ -1,8 +1,9 @@
 package io.dure.it.backup;
 
 import static io.dure.it.fixture.BackupClient.eventually;
+import static io.dure.it.fixture.TieredTopics.FREQUENT_POINTS;
+import static io.dure.it.fixture.TieredTopics.FREQUENT_RETENTION;
 import static io.dure.it.fixture.TieredTopics.RECORDS;
-import static io.dure.it.fixture.TieredTopics.SETTINGS;
 import static io.dure.it.fixture.TieredTopics.rows;
 import static io.dure.it.fixture.TieredTopics.run;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -45,7 +46,7 @@ class AfterRestoreIT {
   @BeforeEach
   void fillTheOldBucket() throws Exception {
     store = S3Model.start(root);
-    try (ClusterFork source = start("old", SETTINGS);
+    try (ClusterFork source = start("old", FREQUENT_POINTS, FREQUENT_RETENTION);
         var client = new BackupClient(source)) {
       client.takePoint();
       TieredTopics.offloaded(client, "logs");

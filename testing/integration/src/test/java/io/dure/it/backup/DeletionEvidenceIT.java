@@ -1,7 +1,8 @@
 package io.dure.it.backup;
 
 import static io.dure.it.fixture.BackupClient.eventually;
-import static io.dure.it.fixture.TieredTopics.SETTINGS;
+import static io.dure.it.fixture.TieredTopics.FREQUENT_POINTS;
+import static io.dure.it.fixture.TieredTopics.FREQUENT_RETENTION;
 import static io.dure.it.fixture.TieredTopics.awaitLocalStart;
 import static io.dure.it.fixture.TieredTopics.offset;
 import static io.dure.it.fixture.TieredTopics.run;
@@ -45,8 +46,8 @@ class DeletionEvidenceIT {
         brokers,
         Files.createDirectory(root.resolve("cluster")),
         "backup.url=file://" + root.resolve("store"),
-        SETTINGS[0],
-        SETTINGS[1]);
+        FREQUENT_POINTS,
+        FREQUENT_RETENTION);
   }
 
   private static void createLogs(BackupClient client, long retentionBytes) throws Exception {
@@ -176,7 +177,7 @@ class DeletionEvidenceIT {
     }
     try (ClusterFork target =
             new BackupDirectory(root)
-                .start(1, "target", SETTINGS[0], SETTINGS[1], "log.retention.hours=-1");
+                .start(1, "target", FREQUENT_POINTS, FREQUENT_RETENTION, "log.retention.hours=-1");
         var client = new BackupClient(target)) {
       if (hasTopic) {
         createLedger(client);

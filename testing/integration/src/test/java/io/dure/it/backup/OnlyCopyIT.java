@@ -1,8 +1,9 @@
 package io.dure.it.backup;
 
+import static io.dure.it.fixture.TieredTopics.FREQUENT_POINTS;
+import static io.dure.it.fixture.TieredTopics.FREQUENT_RETENTION;
 import static io.dure.it.fixture.TieredTopics.RECORDS;
 import static io.dure.it.fixture.TieredTopics.REMOTE;
-import static io.dure.it.fixture.TieredTopics.SETTINGS;
 import static io.dure.it.fixture.TieredTopics.awaitLocalStart;
 import static io.dure.it.fixture.TieredTopics.offloaded;
 import static io.dure.it.fixture.TieredTopics.read;
@@ -47,7 +48,12 @@ class OnlyCopyIT {
     var directory = new BackupDirectory(root);
     try (ClusterFork cluster =
             directory.start(
-                1, "cluster", SETTINGS[0], SETTINGS[1], CHUNK_SIZE, "console=127.0.0.1:0");
+                1,
+                "cluster",
+                FREQUENT_POINTS,
+                FREQUENT_RETENTION,
+                CHUNK_SIZE,
+                "console=127.0.0.1:0");
         var client = new BackupClient(cluster)) {
       client.takePoint();
       TopicPartition logs = offloaded(client, "logs");
@@ -90,7 +96,8 @@ class OnlyCopyIT {
   @Test
   void restoreListsAndSkipsAGapInTheRecordsThatItDoesNotCopy() throws Exception {
     var directory = new BackupDirectory(root);
-    try (ClusterFork cluster = directory.start(1, "cluster", SETTINGS[0], SETTINGS[1], CHUNK_SIZE);
+    try (ClusterFork cluster =
+            directory.start(1, "cluster", FREQUENT_POINTS, FREQUENT_RETENTION, CHUNK_SIZE);
         var client = new BackupClient(cluster)) {
       client.takePoint();
       offloaded(client, "logs");
@@ -111,7 +118,8 @@ class OnlyCopyIT {
   @Test
   void verifyRecordsEveryGapAndClearsThoseThatAreRepaired() throws Exception {
     var directory = new BackupDirectory(root);
-    try (ClusterFork cluster = directory.start(1, "cluster", SETTINGS[0], SETTINGS[1], CHUNK_SIZE);
+    try (ClusterFork cluster =
+            directory.start(1, "cluster", FREQUENT_POINTS, FREQUENT_RETENTION, CHUNK_SIZE);
         var client = new BackupClient(cluster)) {
       client.takePoint();
       offloaded(client, "logs");
@@ -144,7 +152,8 @@ class OnlyCopyIT {
   void recordsOutliveTheirPointsAndTheOldLocation(String change) throws Exception {
     var directory = new BackupDirectory(root);
     try (ClusterFork cluster =
-            directory.start(1, "cluster", SETTINGS[0], SETTINGS[1], "backup.retention.ms=3000");
+            directory.start(
+                1, "cluster", FREQUENT_POINTS, FREQUENT_RETENTION, "backup.retention.ms=3000");
         var client = new BackupClient(cluster)) {
       client.takePoint();
       TopicPartition logs = offloaded(client, "logs");

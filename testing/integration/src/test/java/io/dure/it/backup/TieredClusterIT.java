@@ -1,10 +1,11 @@
 package io.dure.it.backup;
 
 import static io.dure.it.fixture.BackupClient.eventually;
+import static io.dure.it.fixture.TieredTopics.FREQUENT_POINTS;
+import static io.dure.it.fixture.TieredTopics.FREQUENT_RETENTION;
 import static io.dure.it.fixture.TieredTopics.POLL;
 import static io.dure.it.fixture.TieredTopics.RECORDS;
 import static io.dure.it.fixture.TieredTopics.REMOTE;
-import static io.dure.it.fixture.TieredTopics.SETTINGS;
 import static io.dure.it.fixture.TieredTopics.awaitLocalStart;
 import static io.dure.it.fixture.TieredTopics.awaitOnlyTailOnDisk;
 import static io.dure.it.fixture.TieredTopics.consumer;
@@ -56,7 +57,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests tiered topics while brokers, stores and restore points change, with a cluster per test. */
 @Tag("soak")
 class TieredClusterIT {
-  private static final String[] EXPIRING = {SETTINGS[0], SETTINGS[1], "backup.retention.ms=3000"};
+  private static final String[] EXPIRING = {
+    FREQUENT_POINTS, FREQUENT_RETENTION, "backup.retention.ms=3000"
+  };
 
   private static BackupDirectory directory;
 
@@ -67,13 +70,14 @@ class TieredClusterIT {
 
   @Test
   void joiningBrokerCopiesOnlyTheLocalPartAndServesBothTiers() throws Exception {
-    try (ClusterFork growing = directory.start(1, "growing", SETTINGS);
+    try (ClusterFork growing = directory.start(1, "growing", FREQUENT_POINTS, FREQUENT_RETENTION);
         var own = new BackupClient(growing)) {
       own.takePoint();
       TopicPartition moved = offloaded(own, "moved");
       int firstEpoch = list(own, moved, OffsetSpec.forTimestamp(0)).leaderEpoch().orElseThrow();
       growing.join(
-          directory.directory("growing"), directory.settings(SETTINGS).toArray(String[]::new));
+          directory.directory("growing"),
+          directory.settings(FREQUENT_POINTS, FREQUENT_RETENTION).toArray(String[]::new));
 
       var reassignment = Optional.of(new NewPartitionReassignment(List.of(2)));
       own.admin().alterPartitionReassignments(Map.of(moved, reassignment)).all().get();
@@ -98,8 +102,8 @@ class TieredClusterIT {
   @Test
   void everyReplicaDropsItsSegmentsAndRecordsSurviveFailoverAndReplacedDisk() throws Exception {
     String[] settings = {
-      SETTINGS[0],
-      SETTINGS[1],
+      FREQUENT_POINTS,
+      FREQUENT_RETENTION,
       "broker.rack=r{node}",
       "replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector"
     };
@@ -201,7 +205,7 @@ class TieredClusterIT {
   void restoredClusterReadsBothTiersAndLeavesTheSourceBackupUnchanged() throws Exception {
     PointRef point;
     TopicPartition history;
-    try (ClusterFork source = directory.start(1, "source", SETTINGS);
+    try (ClusterFork source = directory.start(1, "source", FREQUENT_POINTS, FREQUENT_RETENTION);
         var own = new BackupClient(source)) {
       own.takePoint();
       history = offloaded(own, "history");
@@ -224,7 +228,7 @@ class TieredClusterIT {
     }
     assertThat(BackupDirectory.contents(BackupDirectory.of(point.url()))).isEqualTo(before);
 
-    try (ClusterFork third = directory.start(1, "third", SETTINGS);
+    try (ClusterFork third = directory.start(1, "third", FREQUENT_POINTS, FREQUENT_RETENTION);
         var own = new BackupClient(third)) {
       own.restore(second, RestoreOptions.CLUSTER);
       assertThat(read(own, history)).isEqualTo(rows(503, 2 * RECORDS));
@@ -235,7 +239,9 @@ class TieredClusterIT {
   void manyPartitionsWithLargeBatchesLeaveTheDiskByAge() throws Exception {
     int partitions = 24;
     int each = 200;
-    String[] settings = {SETTINGS[0], SETTINGS[1], "backup.url=file://" + directory.store()};
+    String[] settings = {
+      FREQUENT_POINTS, FREQUENT_RETENTION, "backup.url=file://" + directory.store()
+    };
     try (ClusterFork large = ClusterFork.start(1, directory.directory("large"), settings);
         var own = new BackupClient(large)) {
       own.takePoint();
@@ -272,8 +278,8 @@ class TieredClusterIT {
             directory.start(
                 1,
                 "s3",
-                SETTINGS[0],
-                SETTINGS[1],
+                FREQUENT_POINTS,
+                FREQUENT_RETENTION,
                 "backup.request.timeout.ms=2000",
                 proxy.settings("tiers")[0],
                 proxy.settings("tiers")[1]);
@@ -308,7 +314,7 @@ class TieredClusterIT {
 
   @Test
   void damagedRemoteRecordIsReportedAndNeitherDeliveredNorSkipped() throws Exception {
-    try (ClusterFork damaged = directory.start(1, "damaged", SETTINGS);
+    try (ClusterFork damaged = directory.start(1, "damaged", FREQUENT_POINTS, FREQUENT_RETENTION);
         var own = new BackupClient(damaged);
         var consumer = consumer(own)) {
       own.takePoint();

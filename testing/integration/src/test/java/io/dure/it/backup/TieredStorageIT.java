@@ -2,10 +2,11 @@ package io.dure.it.backup;
 
 import static io.dure.it.fixture.BackupClient.eventually;
 import static io.dure.it.fixture.TieredTopics.FIRST_MS;
+import static io.dure.it.fixture.TieredTopics.FREQUENT_POINTS;
+import static io.dure.it.fixture.TieredTopics.FREQUENT_RETENTION;
 import static io.dure.it.fixture.TieredTopics.POLL;
 import static io.dure.it.fixture.TieredTopics.RECORDS;
 import static io.dure.it.fixture.TieredTopics.REMOTE;
-import static io.dure.it.fixture.TieredTopics.SETTINGS;
 import static io.dure.it.fixture.TieredTopics.awaitLocalStart;
 import static io.dure.it.fixture.TieredTopics.awaitOnlyTailOnDisk;
 import static io.dure.it.fixture.TieredTopics.consumer;
@@ -63,7 +64,8 @@ class TieredStorageIT {
   @BeforeAll
   static void start(@TempDir Path root) throws Exception {
     directory = new BackupDirectory(root);
-    cluster = directory.start(1, "shared", SETTINGS[0], SETTINGS[1], "console=127.0.0.1:0");
+    cluster =
+        directory.start(1, "shared", FREQUENT_POINTS, FREQUENT_RETENTION, "console=127.0.0.1:0");
     client = new BackupClient(cluster);
     client.takePoint();
   }

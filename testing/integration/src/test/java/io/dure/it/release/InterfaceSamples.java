@@ -128,7 +128,11 @@ final class InterfaceSamples {
     var directory = new BackupDirectory(local.directory());
     try (var cluster =
             directory.start(
-                1, "cluster", CONSOLE, TieredTopics.SETTINGS[0], TieredTopics.SETTINGS[1]);
+                1,
+                "cluster",
+                CONSOLE,
+                TieredTopics.FREQUENT_POINTS,
+                TieredTopics.FREQUENT_RETENTION);
         var client = new BackupClient(cluster)) {
       InterfaceRecorder dure = local.with("-b", cluster.bootstrap());
       client.create("old", 1, Map.of("restore.window.ms", "0"));
