@@ -6,7 +6,10 @@ import io.dure.config.Setting;
 import io.dure.config.StorageKeys;
 import io.dure.config.TopicKeys;
 import io.dure.log.PartitionLog;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.PartitionImage;
 import io.dure.metadata.backup.RemoteRange;
+import io.dure.sim.SimNode;
 import io.dure.sim.history.SettingHistory.View;
 import java.util.List;
 import java.util.Optional;
@@ -43,12 +46,12 @@ final class RetentionRules {
   }
 
   /** Checks the records that a replica has given up. Must be called after each of its turns. */
-  void observe(PartitionLog log) {
+  void observe(SimNode sim, PartitionLog log) {
     long nextLocal = Math.max(localStart, log.startOffset());
     if (nextLocal == start) {
       return;
     }
-    long next = Math.max(start, remote().logStart(nextLocal));
+    long next = Math.max(start, remoteAt(sim).logStart(nextLocal));
     ledger.between(start, next).forEach(it -> checkDeleted(it, next));
     ledger
         .between(Math.max(next, localStart), nextLocal)
@@ -63,6 +66,21 @@ final class RetentionRules {
 
   private RemoteRange remote() {
     return run.image().backup().remoteOf(ledger.partition);
+  }
+
+  /**
+   * A leader deletes both tiers if it passes the range that it knows, even if a longer one is being
+   * committed.
+   */
+  private RemoteRange remoteAt(SimNode sim) {
+    ClusterImage own = sim.node().image();
+    boolean leads =
+        sim.node().hasCaughtUp()
+            && own.partition(ledger.partition)
+                .filter(it -> it.leader().equals(Optional.of(sim.id())))
+                .map(PartitionImage::epoch)
+                .equals(Optional.of(run.image().partition(ledger.partition).orElseThrow().epoch()));
+    return leads ? own.backup().remoteOf(ledger.partition) : remote();
   }
 
   private List<View> recentViews() {

@@ -45,7 +45,7 @@ final class Topic {
             (partition, log, highWatermark) -> {
               if (partition.equals(ledger.partition)) {
                 ledger.observe(sim.id(), log, highWatermark);
-                retention.observe(log);
+                retention.observe(sim, log);
               }
             }));
   }
