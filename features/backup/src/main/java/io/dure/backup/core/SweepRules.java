@@ -168,7 +168,7 @@ public final class SweepRules {
     return chunks.stream()
         .filter(it -> it.end() == chunk.end() && it.epoch() == chunk.epoch())
         .filter(it -> chunk.from() < it.from() && it.from() <= start)
-        .max(Comparator.comparingLong(Chunk::from));
+        .max(Chain.BETTER);
   }
 
   private static List<Replacement> sharedReplacements(Needs needs, List<Chunk> chunks) {

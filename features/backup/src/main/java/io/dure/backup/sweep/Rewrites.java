@@ -10,6 +10,7 @@ import io.dure.backup.read.GapException;
 import io.dure.backup.read.Gaps;
 import io.dure.backup.read.Rewrite;
 import io.dure.backup.read.Series;
+import io.dure.backup.read.SeriesCursor;
 import io.dure.backup.store.Bucket;
 import io.dure.base.PartitionId;
 import io.dure.model.Chunk;
@@ -83,7 +84,7 @@ final class Rewrites {
   /** Deletes the replaced chunks if their replacement is intact, and otherwise stores it again. */
   Async<?> replace(PartitionId id, SweepRules.Replacement replacement, Deletions deletions) {
     Chunk chunk = replacement.chunk();
-    List<String> keys = replacement.replaced().stream().map(it -> Keys.ofChunk(id, it)).toList();
+
     return ifAccepted(
         id,
         chunk,
@@ -96,8 +97,54 @@ final class Rewrites {
                     chunk.end())
                 .then(gaps ->
                     gaps.isEmpty()
-                        ? deletions.all(keys)
+                        ? deleteReplaced(id, replacement, deletions)
                         : store(id, replacement.from(), chunk, chunk.sizeBytes())));
+  }
+
+  /**
+   * Keeps the chunks that know the outcomes of more transactions than their replacement. After a
+   * copy to another location, no later chunk may have those outcomes. If such a chunk has all the
+   * needed offsets, it is the source of a better replacement.
+   */
+  private Async<Boolean> deleteReplaced(
+      PartitionId id, SweepRules.Replacement replacement, Deletions deletions) {
+    return downloads
+        .run(() -> withFurtherOutcomes(id, replacement))
+        .then(kept -> {
+          List<String> keys =
+              replacement.replaced().stream()
+                  .filter(it -> !kept.contains(it))
+                  .map(it -> Keys.ofChunk(id, it))
+                  .toList();
+          Optional<Chunk> source =
+              kept.stream()
+                  .filter(it ->
+                      it.from() <= replacement.from() && it.end() == replacement.chunk().end())
+                  .findFirst();
+          return source
+              .map(it -> store(id, replacement.from(), it, it.sizeBytes()))
+              .orElse(Async.of(true))
+              .then(_ -> deletions.all(keys));
+        });
+  }
+
+  /** Blocks. */
+  private List<Chunk> withFurtherOutcomes(PartitionId id, SweepRules.Replacement replacement) {
+    long known = lastStableOf(id, replacement.chunk());
+    return replacement.replaced().stream()
+        .filter(it -> it.end() > known && lastStableOf(id, it) > known)
+        .toList();
+  }
+
+  private long lastStableOf(PartitionId id, Chunk chunk) {
+    try {
+      return new SeriesCursor(Series.only(services.own(), id, chunk))
+          .open(chunk.from())
+          .footer()
+          .lastStable();
+    } catch (GapException _) {
+      return 0; // a damaged chunk provides no outcome
+    }
   }
 
   /** A deposed leader may have stored a chunk of another history in the series. */

@@ -3,7 +3,9 @@ package io.dure.sim.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.backup.store.Workers.Lane;
+import io.dure.broker.request.InternalTopics;
 import io.dure.model.BackupHealth;
+import io.dure.sim.broker.Client;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,6 +74,47 @@ class CopyScenariosTest extends SweepScenario {
     awaitCopyAndGiveUpOldLocation();
 
     assertThat(values("t", 0)).containsExactly(ALL);
+  }
+
+  /** Leaves a chunk with an open transaction, and a copy of its rest that alone has the outcome. */
+  private void copyWithoutTheOutcome() {
+    site.create("t", Map.of("remote.storage.enable", "true"), leader);
+    site.create(InternalTopics.TRANSACTIONS, leader);
+    site.produce("t", "k=0");
+    Client.Producer producer = site.call(() -> site.client.init("txn"));
+    site.produce(Optional.of(producer), "t", "k=1");
+    site.produce("t", "k=2");
+    site.point();
+    site.call(() -> site.client.end(producer, true));
+    site.cluster.runForMs(50);
+    site.configure("t", "local.retention.bytes", "1");
+    offload(3);
+    String outcome = urlOf("t", "3-4");
+    moveTo(true, true);
+    objects().remove(outcome);
+    awaitCopyAndGiveUpOldLocation();
+    assertThat(offsetsOf("t")).contains("0-3", "1-3");
+  }
+
+  @Test
+  void chunkThatAloneHasAnOutcomeIsNotReplaced() {
+    copyWithoutTheOutcome();
+
+    expirePoints();
+
+    assertThat(values("t", 0)).containsExactly("0", "1", "2");
+  }
+
+  @Test
+  void removalOfDeletedRecordsKeepsTheOutcome() {
+    copyWithoutTheOutcome();
+    site.deleteRecords("t", 2);
+
+    expirePoints();
+    expirePoints();
+
+    assertThat(values("t", 2)).containsExactly("2");
+    assertThat(chunksOf("t")).allMatch(it -> it.from() >= 2);
   }
 
   @Test
