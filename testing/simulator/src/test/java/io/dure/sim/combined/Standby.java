@@ -59,6 +59,19 @@ final class Standby {
                 .filter(source.image().acls()::contains)
                 .allMatch(site.image().acls()::contains));
     operator.setQuotas();
+    if (run.profile().has(Feature.QUEUES)) {
+      // A broker of the source may have reported the topic's earlier settings.
+      run.await(
+          "the copy accepts dead letters",
+          () ->
+              "true"
+                  .equals(
+                      site.clientImage()
+                          .topic(Profile.DEAD_LETTERS)
+                          .orElseThrow()
+                          .configs()
+                          .get(Operator.ACCEPTS_DEAD_LETTERS)));
+    }
     operator.configureQueue(it -> it.startsWith("errors.deadletterqueue."));
     operator.awaitBackup();
     run.profile().tiered().forEach(it -> operator.configure(it, Profile.TIERED));
