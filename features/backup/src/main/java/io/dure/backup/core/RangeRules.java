@@ -8,6 +8,7 @@ import io.dure.model.Chunk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Decides how a leader changes the {@link RemoteRange} of its partition. It asserts the first
@@ -127,8 +128,14 @@ public final class RangeRules {
     return isSame ? Math.max(end, begun.from()) : begun.from();
   }
 
-  /** Returns the range with a span whose records have been read back. */
-  public static RemoteRange extend(Readings now, Span verified) {
+  /**
+   * Returns the range with a span whose records have been read back.
+   *
+   * @param historyStart the first offset whose epoch the span's named chunk knows. If a deletion
+   *     has been undone, the range has earlier ones, which must keep their own named chunk to stay
+   *     readable
+   */
+  public static RemoteRange extend(Readings now, Span verified, long historyStart) {
     Check.that(
         verified.from() == now.range().end()
             && verified.size().filter(it -> it.bytes() > 0).isPresent(),
@@ -139,7 +146,16 @@ public final class RangeRules {
         now.history().entries().stream()
             .map(it -> new RemoteRange.Epoch(it.epoch(), it.start()))
             .toList();
-    return keepingRecords(now, now.range().plus(verified, epochs));
+    RemoteRange next = now.range().plus(verified, epochs);
+    if (next.spans().getLast().from() < historyStart) {
+      next =
+          next.withSpans(
+              Stream.concat(
+                      now.range().spans().stream().filter(it -> it.from() < it.end()),
+                      Stream.of(verified))
+                  .toList());
+    }
+    return keepingRecords(now, next);
   }
 
   /**

@@ -19,6 +19,7 @@ import io.dure.base.PartitionId;
 import io.dure.base.StepException;
 import io.dure.config.TopicKeys;
 import io.dure.log.LogView;
+import io.dure.log.format.EpochHistory;
 import io.dure.log.settings.Retention;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.FeatureLevel;
@@ -301,17 +302,12 @@ public final class Offloader {
           throw BackupException.permanent(
               "The remote records of %s are in too many series. Delete the oldest records."
                   .formatted(services.nameOf(state.id())));
-      case RangeRules.Step.Verify(Span begun) ->
-          verify(state, begun)
-              .then(span ->
-                  span.end() > span.from()
-                      ? commit(state, RangeRules.extend(state.readings(), span))
-                      : Async.of(false));
+      case RangeRules.Step.Verify(Span begun) -> verify(state, begun);
     };
   }
 
-  /** Reads the records back, and returns the span that they form. */
-  private Async<Span> verify(State state, Span begun) {
+  /** Reads the records back, adds them to the range, and returns whether there were any. */
+  private Async<Boolean> verify(State state, Span begun) {
     Series series = Series.of(services.own(), state.id(), begun.last(), false);
     Span[] verified = {begun};
     Function<Piece, Async<Boolean>> add =
@@ -322,11 +318,17 @@ public final class Offloader {
         };
     return services
         .work(Workers.Lane.UPLOAD, () -> lastFooterIfClaimed(series))
-        .map(it ->
-            RangeRules.verifiableEnd(
-                state.readings(), begun, it.series().history(), it.lastStable()))
-        .then(end -> downloads.forEachWhile(series, begun.from(), end, add))
-        .map(_ -> verified[0]);
+        .then(footer -> {
+          EpochHistory stored = footer.series().history();
+          long end = RangeRules.verifiableEnd(state.readings(), begun, stored, footer.lastStable());
+          return downloads
+              .forEachWhile(series, begun.from(), end, add)
+              .then(_ ->
+                  verified[0].end() > begun.from()
+                      ? commit(
+                          state, RangeRules.extend(state.readings(), verified[0], stored.start()))
+                      : Async.of(false));
+        });
   }
 
   /** Uploads continue until the next claim, also to a bucket that has been emptied. */
