@@ -47,6 +47,19 @@ class StreamsGroupTest {
   }
 
   @Test
+  void sourceThatIsAbsentOnlyDuringTheDelayedAssignmentGetsItsTasks() {
+    StreamThread a = shard.thread("a").joined();
+    shard.change(
+        List.of(new MetadataRecord.TopicDeleted(shard.image.topic("t").orElseThrow().id())));
+    shard.advanceTime(INITIAL_DELAY_MS);
+    shard.createTopics(4, List.of("t"));
+
+    shard.settle();
+
+    assertThat(a.active()).containsExactly(0, 1, 2, 3);
+  }
+
+  @Test
   void withoutInitialDelayJoinReturnsTasks() {
     shard.configure("initial.rebalance.delay.ms", 0);
 

@@ -130,10 +130,10 @@ public final class TargetAssignments {
   private static void assign(
       ConsumerGroup group, GroupEnvironment environment, RecordSink recordSink) {
     AssignableTopics assignable = AssignableTopics.of(group, environment);
-    if (!assignable.complete()) {
-      // The hash covers only what is assigned, so that a new epoch starts when memory becomes
-      // available.
-      long hash = environment.topics().hash(assignable.topics());
+    long hash = environment.topics().hash(assignable.topics());
+    if (hash != group.metadataHash()) {
+      // The hash describes what is assigned, so that a new epoch starts when memory becomes
+      // available or the topics change back.
       recordSink.store(
           new ConsumerRecord.EpochStored(group.id(), group.epoch(), hash, group.createdMs()));
     }

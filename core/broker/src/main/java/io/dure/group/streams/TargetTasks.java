@@ -84,6 +84,11 @@ public final class TargetTasks {
     if (!membership.isAssignmentDue()) {
       return;
     }
+    if (haveInputsChanged()) {
+      // The hash must describe what is assigned, because the inputs may change back before a
+      // heartbeat sees them.
+      startEpoch();
+    }
     var stateful = new ArrayList<Task>();
     var stateless = new ArrayList<Task>();
     Map<String, Integer> counts =
