@@ -19,6 +19,14 @@ public interface Disk {
   DiskFile open(String name);
 
   /**
+   * Opens a file for reading, unless it does not exist. Never creates it, even if another thread
+   * has just deleted it.
+   */
+  default Optional<DiskFile> openExisting(String name) {
+    return exists(name) ? Optional.of(open(name)) : Optional.empty();
+  }
+
+  /**
    * Like {@link #open}, for a file that is rarely read. Writes of whole file system blocks from a
    * block-aligned direct buffer may bypass the page cache.
    */

@@ -163,6 +163,20 @@ public final class FileDisk implements Disk, AutoCloseable {
   }
 
   @Override
+  public Optional<DiskFile> openExisting(String name) {
+    Path path = resolve(name);
+    try {
+      return Optional.of(
+          new OpenFile(
+              name, path, withDescriptor(() -> FileChannel.open(path, StandardOpenOption.READ))));
+    } catch (NoSuchFileException none) {
+      return Optional.empty();
+    } catch (IOException rejected) {
+      throw failed("open", path, rejected);
+    }
+  }
+
+  @Override
   public DiskFile openForBlocks(String name) {
     Path path = resolve(name);
     DiskFile file = open(name);

@@ -22,6 +22,11 @@ abstract class ForwardingDisk implements Disk {
   }
 
   @Override
+  public Optional<DiskFile> openExisting(String name) {
+    return disk.openExisting(name);
+  }
+
+  @Override
   public DiskFile openForBlocks(String name) {
     return disk.openForBlocks(name);
   }
