@@ -9,6 +9,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -74,7 +75,7 @@ final class SimDirectories {
   List<String> list(String directory) {
     var names = new TreeSet<String>();
     String prefix = directory.isEmpty() ? "" : directory + "/";
-    for (TreeSet<String> all : List.of(new TreeSet<>(files.keySet()), directories)) {
+    for (NavigableSet<String> all : List.of(files.navigableKeySet(), directories)) {
       for (String name : all.tailSet(prefix)) {
         if (!name.startsWith(prefix)) {
           break;
@@ -147,10 +148,11 @@ final class SimDirectories {
     }
   }
 
+  /** Deletes a file or an empty directory. */
   void delete(String name) {
     checkName(name);
     if (directories.contains(name)) {
-      list(name).forEach(child -> delete(name + "/" + child));
+
       directories.remove(name);
       pending.add(new NameChange.DirectoryDeleted(directoryOf(name), name));
     } else if (files.remove(name) != null) {

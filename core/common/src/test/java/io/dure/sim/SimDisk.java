@@ -36,6 +36,7 @@ public final class SimDisk implements Disk {
   private final SimFileSystem system = new SimFileSystem(names);
   private int powerLosses;
   private boolean outOfFiles;
+  private OptionalInt segmentDescriptors = OptionalInt.empty();
   private Optional<String> directoryWithoutNewFiles = Optional.empty();
 
   public SimDisk(Rng rng) {
@@ -245,6 +246,26 @@ public final class SimDisk implements Disk {
     return ((SimFile) file).isOpen();
   }
 
+  // ---- costs ----
+
+  public void setMeter(DiskCost.Meter meter) {
+    system.meter = meter;
+  }
+
+  /** Empties the page cache, as other traffic would. A page returns when it is read or written. */
+  public void evictPages() {
+    names.files().forEach(it -> names.inode(it).evictPages());
+  }
+
+  /** Sets the capacity of the descriptor pool of the processes that start on this disk. */
+  public void setSegmentDescriptors(int capacity) {
+    segmentDescriptors = OptionalInt.of(capacity);
+  }
+
+  OptionalInt segmentDescriptors() {
+    return segmentDescriptors;
+  }
+
   // ---- Disk ----
 
   @Override
@@ -270,13 +291,9 @@ public final class SimDisk implements Disk {
     return names.createFile(name);
   }
 
-  /** An open file whose writes flush their own sectors, and no others. */
-  interface DurableWrites {
-    void write(long position, List<ByteBuffer> sectors);
-  }
-
-  DurableWrites openDurable(String name) {
-    return new SimFile(system, name, names.inode(name))::writeDurably;
+  /** Opens an existing file for {@link SimFile#writeDurably}. */
+  SimFile openDurable(String name) {
+    return new SimFile(system, name, names.inode(name));
   }
 
   @Override
@@ -295,12 +312,12 @@ public final class SimDisk implements Disk {
     if (names.find(name).isEmpty()) {
       return Optional.empty();
     }
-    DiskFile file = open(name);
+    var file = new SimFile(system, name, names.inode(name));
     return Optional.of(
         new StoredFile() {
           @Override
           public int read(long position, ByteBuffer target) {
-            return file.read(position, target);
+            return file.read(position, target, false);
           }
 
           @Override
@@ -312,6 +329,7 @@ public final class SimDisk implements Disk {
 
   @Override
   public boolean exists(String name) {
+    system.countOperation(name);
     return names.exists(name);
   }
 
@@ -322,37 +340,49 @@ public final class SimDisk implements Disk {
 
   @Override
   public long modifiedMs(String name) {
+    system.countOperation(name);
     return names.inode(name).modifiedMs.orElseGet(system.wallMs);
   }
 
   @Override
   public void setModifiedMs(String name, long wallMs) {
+    system.countOperation(name);
     names.inode(name).modifiedMs = OptionalLong.of(wallMs);
   }
 
   /** Models only that a restored file has a later time than its original. */
   @Override
   public long changeTimeNs(String name) {
+    system.countOperation(name);
     return names.inode(name).isRestored() ? 1 : 0;
   }
 
   @Override
   public List<String> list(String directory) {
-    return names.list(directory);
+    List<String> entries = names.list(directory);
+    system.countOperation(directory);
+    system.meter.count(DiskCost.LISTED_ENTRIES, directory, entries.size());
+    return entries;
   }
 
   @Override
   public void createDirectory(String directory) {
+    system.countOperation(directory);
     names.createDirectory(directory);
   }
 
   @Override
   public void rename(String from, String to) {
+    system.countOperation(from);
+    names.find(to).ifPresent(it -> system.onUnlinked(to, it));
     names.rename(from, to);
   }
 
   @Override
   public void delete(String name) {
+    system.countOperation(name);
+    names.list(name).forEach(child -> delete(name + "/" + child));
+    names.find(name).ifPresent(it -> system.onUnlinked(name, it));
     names.delete(name);
   }
 

@@ -22,6 +22,7 @@ final class SimFile implements DiskFile {
     this.name = name;
     this.inode = inode;
     this.openedIn = system.incarnation();
+    system.onOpened(name, inode);
   }
 
   private void checkAlive() {
@@ -56,15 +57,32 @@ final class SimFile implements DiskFile {
       throw new DiskException(name + ": input/output error: simulated");
     }
     system.countWrite();
+    system.countOperation(name);
+    system.meter.count(DiskCost.WRITTEN_BYTES, name, source.remaining());
+    system.onResized(name, Math.max(0, position + source.remaining() - inode.size()));
+    inode.cache(position, source.remaining());
     inode.write(position, source);
     inode.modifiedMs = OptionalLong.of(system.wallMs.getAsLong());
   }
 
   @Override
   public int read(long position, ByteBuffer target) {
+    int count = read(position, target, inode.isCached(position, target.remaining()));
+    inode.cache(position, count);
+    return count;
+  }
+
+  /** Reads without adding to the page cache. */
+  int read(long position, ByteBuffer target, boolean isCached) {
     checkAlive();
     checkReadable(position, target.remaining());
-    return inode.read(position, target);
+    int count = inode.read(position, target);
+    system.countOperation(name);
+    system.meter.count(DiskCost.READ_BYTES, name, count);
+    if (!isCached) {
+      system.meter.count(DiskCost.UNCACHED_READS, name, 1);
+    }
+    return count;
   }
 
   @Override
@@ -72,8 +90,7 @@ final class SimFile implements DiskFile {
     checkAlive();
     ByteBuffer bytes =
         ByteBuffer.allocate((int) Math.max(0, Math.min(count, inode.size() - position)));
-    checkReadable(position, bytes.remaining());
-    inode.read(position, bytes);
+    read(position, bytes);
     try {
       return target.write(bytes.flip());
     } catch (IOException rejected) {
@@ -84,8 +101,9 @@ final class SimFile implements DiskFile {
   @Override
   public boolean isCached(long position, long count) {
     checkAlive();
-    return !system.cachesOnlyReads()
-        || inode.bytesRead().nextClearBit((int) position) >= position + count;
+    return system.cachesOnlyReads()
+        ? inode.bytesRead().nextClearBit((int) position) >= position + count
+        : inode.isCached(position, count);
   }
 
   @Override
@@ -96,6 +114,8 @@ final class SimFile implements DiskFile {
   @Override
   public void resize(long size) {
     checkAlive();
+    system.countOperation(name);
+    system.onResized(name, size - inode.size());
     inode.resize(size);
   }
 
@@ -127,6 +147,9 @@ final class SimFile implements DiskFile {
 
   @Override
   public void close() {
+    if (!closed && openedIn == system.incarnation()) {
+      system.onClosed(name, inode);
+    }
     closed = true;
   }
 }

@@ -2,7 +2,11 @@ package io.dure.sim;
 
 import io.dure.base.DiskException;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
@@ -22,6 +26,13 @@ final class SimFileSystem {
   private long writes;
   private boolean cachesOnlyReads;
   LongSupplier wallMs = () -> 0;
+  DiskCost.Meter meter = (_, _, _) -> {};
+
+  /** The number of descriptors of each open file. */
+  private final Map<SimInode, Integer> descriptors = new HashMap<>();
+
+  /** The open files that have lost their names. */
+  private final Set<SimInode> unlinked = new HashSet<>();
 
   SimFileSystem(SimDirectories names) {
     this.names = names;
@@ -35,6 +46,10 @@ final class SimFileSystem {
   /** Ends the process, which invalidates its open files. */
   void endProcess() {
     incarnation++;
+    meter.count(DiskCost.DESCRIPTORS, "", -descriptors.values().stream().mapToLong(it -> it).sum());
+    meter.count(DiskCost.USED_BYTES, "", -unlinked.stream().mapToLong(SimInode::size).sum());
+    descriptors.clear();
+    unlinked.clear();
   }
 
   // ---- writes ----
@@ -100,6 +115,7 @@ final class SimFileSystem {
   /** Counts a flush of a file or directory, and throws if that flush is to fail. */
   void countFlush(String what) {
     flushes++;
+    countOperation(what);
     if (what.startsWith(flushFailsBelow)
         && flushesUntilFailure >= 0
         && flushesUntilFailure-- == 0) {
@@ -134,5 +150,40 @@ final class SimFileSystem {
 
   boolean cachesOnlyReads() {
     return cachesOnlyReads;
+  }
+
+  // ---- costs ----
+
+  void countOperation(String name) {
+    meter.count(DiskCost.OPERATIONS, name, 1);
+  }
+
+  void onOpened(String name, SimInode inode) {
+    countOperation(name);
+    meter.count(DiskCost.DESCRIPTORS, name, 1);
+    descriptors.merge(inode, 1, Integer::sum);
+  }
+
+  void onClosed(String name, SimInode inode) {
+    meter.count(DiskCost.DESCRIPTORS, name, -1);
+    descriptors.merge(inode, -1, Integer::sum);
+    if (descriptors.remove(inode, 0) && unlinked.remove(inode)) {
+      onResized(name, -inode.size());
+    }
+  }
+
+  void onUnlinked(String name, SimInode inode) {
+    if (descriptors.containsKey(inode)) {
+      unlinked.add(inode);
+    } else {
+      onResized(name, -inode.size());
+    }
+  }
+
+  void onResized(String name, long addedBytes) {
+    meter.count(DiskCost.USED_BYTES, name, addedBytes);
+    if (addedBytes < 0) {
+      meter.count(DiskCost.FREED_BYTES, name, -addedBytes);
+    }
   }
 }

@@ -10,6 +10,8 @@ import java.util.OptionalLong;
 final class SimInode {
   private static final int SECTOR = SimDisk.SECTOR_BYTES;
 
+  private static final int PAGE = 4096;
+
   private byte[] written = new byte[0];
   private int size;
   private byte[] flushed = new byte[0];
@@ -36,6 +38,9 @@ final class SimInode {
 
   /** Empty until a process writes to the file. */
   OptionalLong modifiedMs = OptionalLong.empty();
+
+  /** Pages that are not in the page cache. */
+  private final BitSet evicted = new BitSet(0);
 
   SimInode() {}
 
@@ -261,5 +266,21 @@ final class SimInode {
 
   private static byte[] grown(byte[] bytes, int least) {
     return bytes.length >= least ? bytes : Arrays.copyOf(bytes, Math.max(least, bytes.length * 2));
+  }
+
+  void evictPages() {
+    evicted.set(0, Math.ceilDiv(size, PAGE));
+  }
+
+  boolean isCached(long position, long bytes) {
+    int next = evicted.nextSetBit((int) (position / PAGE));
+    long end = Math.min(size, position + bytes);
+    return end <= position || next < 0 || (long) next * PAGE >= end;
+  }
+
+  void cache(long position, long bytes) {
+    if (bytes > 0) {
+      evicted.clear((int) (position / PAGE), (int) Math.ceilDiv(position + bytes, PAGE));
+    }
   }
 }

@@ -36,15 +36,17 @@ public final class SimAsyncWrites implements AsyncWrites {
 
   @Override
   public Optional<File> open(String name) {
-    return rng.below(4) == 0 ? Optional.empty() : Optional.of(new SimFile(disk.openDurable(name)));
+    return rng.below(4) == 0
+        ? Optional.empty()
+        : Optional.of(new AsyncFile(disk.openDurable(name)));
   }
 
-  private final class SimFile implements File {
-    private final SimDisk.DurableWrites file;
+  private final class AsyncFile implements File {
+    private final SimFile file;
     private boolean busy;
     private boolean closed;
 
-    SimFile(SimDisk.DurableWrites file) {
+    AsyncFile(SimFile file) {
       this.file = file;
     }
 
@@ -61,18 +63,19 @@ public final class SimAsyncWrites implements AsyncWrites {
     public void close() {
       Check.that(!busy, "a file was closed during a write");
       closed = true;
+      file.close();
     }
   }
 
   private static final class SimWrite implements Write {
-    private final SimFile target;
+    private final AsyncFile target;
     private final long position;
     private final List<ByteBuffer> blocks;
     private final boolean whole;
     private boolean performed;
     private Optional<DiskException> failure = Optional.empty();
 
-    SimWrite(SimFile target, long position, List<ByteBuffer> blocks, boolean whole) {
+    SimWrite(AsyncFile target, long position, List<ByteBuffer> blocks, boolean whole) {
       this.target = target;
       this.position = position;
       this.blocks = blocks;
@@ -86,7 +89,7 @@ public final class SimAsyncWrites implements AsyncWrites {
       performed = true;
       target.busy = false;
       try {
-        target.file.write(position, whole ? blocks : blocks.subList(0, blocks.size() - 1));
+        target.file.writeDurably(position, whole ? blocks : blocks.subList(0, blocks.size() - 1));
       } catch (DiskException e) {
         failure = Optional.of(e);
       }

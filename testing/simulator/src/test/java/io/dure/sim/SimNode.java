@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -197,11 +198,12 @@ public final class SimNode {
     // A quarter of the processes in hectic runs constantly close and reopen their segments.
     boolean fewDescriptors =
         timeouts.equals(Timeouts.SHORT) && settings.process().getLeastSignificantBits() % 4 == 0;
+    OptionalInt descriptors = fewDescriptors ? OptionalInt.of(2) : disk.segmentDescriptors();
     node =
         new Node(
             settings,
             new NodeEnvironment(
-                fewDescriptors ? new DescriptorPool(disk, 2) : disk,
+                descriptors.isPresent() ? new DescriptorPool(disk, descriptors.getAsInt()) : disk,
                 clock,
                 rng,
                 List.copyOf(loops),
@@ -468,6 +470,11 @@ public final class SimNode {
   /** Returns the event loop that owns the client connection with this number. */
   public SimLoop loopOf(int connection) {
     return loops.get(Math.floorMod(connection, loops.size()));
+  }
+
+  /** Returns whether the caller runs on an event loop of this node. */
+  public boolean isInTurn() {
+    return loops.stream().anyMatch(SimLoop::isCurrent);
   }
 
   public boolean isDead() {

@@ -1,0 +1,46 @@
+package io.dure.sim.cost;
+
+import io.dure.sim.SimScheduler;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** A script whose steps are measured on a cluster with a log of a given size. */
+record Scenario(String name, int nodes, Content content, Consumer<SizedCluster> script) {
+  static List<Scenario> all() {
+    List<Scenario> all = new ArrayList<>();
+    for (Content content : Content.values()) {
+      all.add(new Scenario("reads", 1, content, RequestScenarios::reads));
+      all.add(new Scenario("deletions", 1, content, RequestScenarios::deletions));
+      all.add(new Scenario("retention", 1, content, TaskScenarios::retention));
+      all.add(new Scenario("compaction", 1, content, TaskScenarios::compaction));
+      all.add(new Scenario("scrub", 1, content, TaskScenarios::scrub));
+      all.add(new Scenario("restarts", 1, content, TaskScenarios::appendsAndRestarts));
+      all.add(new Scenario("failover", 3, content, TaskScenarios::failover));
+      all.add(new Scenario("catch-up", 3, content, TaskScenarios::catchUp));
+      all.add(new Scenario("reset", 3, content, TaskScenarios::reset));
+    }
+    return all;
+  }
+
+  Steps run(Size size) {
+    var site = new SizedCluster(size, nodes, new SimScheduler(), 1, new Steps());
+    try {
+      site.create(content);
+      script.accept(site);
+      return site.steps;
+    } finally {
+      site.store.close();
+    }
+  }
+
+  /** Describes the costs that grow too much from one size to the other. */
+  List<String> excess(Size small, Size large) {
+    return run(large).excessOver(run(small), large);
+  }
+
+  @Override
+  public String toString() {
+    return name + " " + content;
+  }
+}
