@@ -75,6 +75,11 @@ final class FakeOffsetsLog implements LedPartition {
     return end;
   }
 
+  @Override
+  public boolean prepareRead(long offset, int maxBytes, Runnable retry) {
+    return true;
+  }
+
   /** Returns one batch per call, so that a replay takes several calls. */
   @Override
   public Optional<ByteBuffer> readCommitted(long offset, int maxBytes) {

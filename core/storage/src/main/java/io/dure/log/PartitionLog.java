@@ -232,6 +232,11 @@ public final class PartitionLog implements AutoCloseable {
     return sum;
   }
 
+  /** Returns the part of {@link #sizeBytes} that is in the active segment. */
+  public int activeBytes() {
+    return logState.active().sizeBytes();
+  }
+
   /** Returns the number of bytes that recovery would have to read after a restart. */
   public long bytesSinceCheckpoint() {
     return points.bytesSince();

@@ -53,7 +53,7 @@ public final class CoordinatorHost<C, A> {
    */
   private static final int MAX_PENDING_COMMANDS = 50_000;
 
-  private static final int REPLAY_BYTES = 1 << 20;
+  private static final int REPLAY_BYTES = 256 << 10;
   private static final long PAUSE_AFTER_FAILURE_MS = 300;
 
   /** Creates an empty core for each replay. */
@@ -181,6 +181,7 @@ public final class CoordinatorHost<C, A> {
     appendedBatches = 0;
     committedBatches = 0;
     replayedTo = log.startOffset();
+    replayPosted = false;
     replayFromMs = clock.nowMs() + pauseMs;
     if (pauseMs == 0) {
       replayNextChunk();
@@ -193,6 +194,17 @@ public final class CoordinatorHost<C, A> {
    * be appended while it is running.
    */
   private void replayNextChunk() {
+    int loading = incarnation;
+    Runnable next =
+        () -> {
+          if (phase == Phase.LOADING && incarnation == loading) {
+            replayNextChunk();
+          }
+        };
+    replayPosted = replayedTo < log.endOffset() && !log.prepareRead(replayedTo, REPLAY_BYTES, next);
+    if (replayPosted) {
+      return;
+    }
     Optional<ByteBuffer> piece =
         replayedTo < log.endOffset()
             ? log.readCommitted(replayedTo, REPLAY_BYTES).filter(ByteBuffer::hasRemaining)
@@ -204,15 +216,8 @@ public final class CoordinatorHost<C, A> {
         return;
       }
       replayedTo = LogRecord.endOf(piece.get());
-      int loading = incarnation;
       replayPosted = true;
-      log.loop()
-          .execute(() -> {
-            replayPosted = false;
-            if (phase == Phase.LOADING && incarnation == loading) {
-              replayNextChunk();
-            }
-          });
+      log.loop().execute(next);
     } else if (replayedTo >= log.endOffset()) {
       phase = Phase.SERVING;
       loadingError = WireError.COORDINATOR_LOAD_IN_PROGRESS;

@@ -30,6 +30,8 @@ public final class GroupCommitLog {
 
   private static final int LARGE_REQUEST_BYTES = 4 << 20;
 
+  private static final int MIN_EARLY_ROLL_BYTES = 2 << 20;
+
   private final LoopContext context;
   private final String directory;
   private final PartitionLog log;
@@ -315,6 +317,16 @@ public final class GroupCommitLog {
   public void rollIfOld(long wallMs) {
     if (!isClosing() && log.rollIfOld(wallMs)) {
       written();
+    }
+  }
+
+  /**
+   * Rolls a new segment if the active one has doubled the log. Compaction then keeps the log, which
+   * a coordinator replays in full, within about twice its live records.
+   */
+  public void rollIfDoubled() {
+    if (log.activeBytes() >= Math.max(MIN_EARLY_ROLL_BYTES, log.sizeBytes() - log.activeBytes())) {
+      rollIfActive(log.endOffset() - 1);
     }
   }
 }

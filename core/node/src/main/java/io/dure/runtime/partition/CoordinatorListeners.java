@@ -11,7 +11,6 @@ import io.dure.runtime.partition.api.Partitions.TxnWriter;
 import io.dure.runtime.partition.append.PartitionAppends;
 import io.dure.runtime.partition.append.ProducerAdmission;
 import io.dure.runtime.partition.append.TransactionalAppends;
-import io.dure.runtime.partition.read.PartitionReads;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -30,6 +29,7 @@ import java.util.function.Consumer;
 public final class CoordinatorListeners {
   private final Map<String, LeadershipListener> byTopic;
   private final Map<ReplicaHost, LeadershipListener> notified = new HashMap<>();
+  private final ReplayReads reads = new ReplayReads();
 
   /**
    * Creates an instance.
@@ -43,7 +43,7 @@ public final class CoordinatorListeners {
   void opened(ReplicaHost host, int epoch, ProducerAdmission admission) {
     LeadershipListener listener = byTopic.get(host.topicName());
     if (listener != null && notified.putIfAbsent(host, listener) == null) {
-      listener.opened(host.id(), epoch, new Led(host, admission, epoch));
+      listener.opened(host.id(), epoch, new Led(host, admission, reads, epoch));
     }
   }
 
@@ -74,7 +74,7 @@ public final class CoordinatorListeners {
   }
 
   /** A view of a partition that is valid while this node leads {@code epoch}. */
-  private record Led(ReplicaHost host, ProducerAdmission admission, int epoch)
+  private record Led(ReplicaHost host, ProducerAdmission admission, ReplayReads reads, int epoch)
       implements LedPartition {
     @Override
     public Executor loop() {
@@ -97,8 +97,13 @@ public final class CoordinatorListeners {
     }
 
     @Override
+    public boolean prepareRead(long offset, int maxBytes, Runnable retry) {
+      return reads.prepare(host, offset, maxBytes, retry);
+    }
+
+    @Override
     public Optional<ByteBuffer> readCommitted(long offset, int maxBytes) {
-      return PartitionReads.committedBytes(host, offset, maxBytes);
+      return reads.read(host, offset, maxBytes);
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.dure.runtime.partition.NodeProbe;
 import io.dure.sim.SimNode;
 import io.dure.sim.backup.BackupProfile;
 import io.dure.sim.broker.BrokerCluster;
+import io.dure.sim.broker.BrokerLink;
 import io.dure.sim.broker.CompleteBrokers;
 import io.dure.sim.broker.RecordLog;
 import io.dure.sim.node.FaultyCluster;
@@ -61,7 +62,7 @@ final class Site extends BrokerCluster {
     store.setFaults(run.profile().backup().faults());
     store.onChange(this::onStoreChange);
 
-    brokers.setSource(_ -> new SiteLink(source.orElseThrow(), blockedChannels), TIMING);
+    brokers.setSource(_ -> linkTo(source.orElseThrow()), TIMING);
     if (run.profile().hasSmallCache()) {
       brokers.limitCache(SMALL_CACHE_BYTES);
     }
@@ -250,5 +251,12 @@ final class Site extends BrokerCluster {
 
   void log(Supplier<String> event) {
     run.trace().log(name, event);
+  }
+
+  private BrokerLink linkTo(Site other) {
+    return new BrokerLink(
+        other.brokers.as(Users.MIRROR),
+        (endpoint, channel) ->
+            other.brokerAt(endpoint).filter(_ -> !blockedChannels.contains(channel)));
   }
 }

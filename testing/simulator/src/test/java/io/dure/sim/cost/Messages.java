@@ -1,7 +1,6 @@
 package io.dure.sim.cost;
 
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Collection;
@@ -11,10 +10,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.Message;
+import org.apache.kafka.common.protocol.types.Schema;
 import org.jspecify.annotations.Nullable;
 
 /** Builds Kafka requests from the values of their fields, at whatever depth these are. */
@@ -22,10 +23,10 @@ final class Messages {
   private Messages() {}
 
   /** Returns a request in which each list of structures that has no given value has one element. */
-  static ApiMessage request(ApiKeys api, Map<String, Object> values) {
+  static ApiMessage request(ApiKeys api, short version, Map<String, Object> values) {
     ApiMessage request = api.messageType.newRequest();
     try {
-      fill(request, values);
+      fill(request, version, values);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }
@@ -33,10 +34,12 @@ final class Messages {
   }
 
   @SuppressWarnings("unchecked") // the element has the type that the field declares
-  private static void fill(Object message, Map<String, Object> values)
+  private static void fill(Object message, short version, Map<String, Object> values)
       throws ReflectiveOperationException {
+    var schemas = (Schema[]) message.getClass().getField("SCHEMAS").get(null);
     for (Field field : message.getClass().getDeclaredFields()) {
-      if (Modifier.isStatic(field.getModifiers()) || Modifier.isPrivate(field.getModifiers())) {
+      if (Stream.of(schemas[version].fields())
+          .noneMatch(it -> it.def.name.replace("_", "").equalsIgnoreCase(field.getName()))) {
         continue;
       }
       field.setAccessible(true);
@@ -47,7 +50,7 @@ final class Messages {
         field.set(message, converted(value, field.getType()));
       } else if (structure.isPresent() && field.get(message) instanceof Collection<?> list) {
         Object element = structure.get().getConstructor().newInstance();
-        fill(element, values);
+        fill(element, version, values);
         ((Collection<Object>) list).add(element);
       }
     }

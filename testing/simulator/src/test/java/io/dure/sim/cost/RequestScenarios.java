@@ -6,11 +6,17 @@ import static io.dure.sim.cost.SizedCluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.TopicId;
+import io.dure.broker.request.FakeVolume;
+import io.dure.config.Feature;
 import io.dure.rpc.AdminRequest;
+import io.dure.runtime.partition.api.Partitions;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 
 /** The requests of the broker without its features. */
 final class RequestScenarios {
@@ -78,5 +84,132 @@ final class RequestScenarios {
         },
         EACH_SEGMENT);
     assertThat(site.cluster.disk(FIRST).files()).noneMatch(it -> it.startsWith(TOPIC));
+  }
+
+  static void cluster(SizedCluster site) {
+    var requests = new Requests(site);
+    requests.set("resourceType", 2);
+    Stream.of(
+            ApiKeys.API_VERSIONS,
+            ApiKeys.METADATA,
+            ApiKeys.DESCRIBE_CLUSTER,
+            ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
+            ApiKeys.DESCRIBE_CONFIGS,
+            ApiKeys.LIST_CONFIG_RESOURCES,
+            ApiKeys.DESCRIBE_LOG_DIRS,
+            ApiKeys.LIST_PARTITION_REASSIGNMENTS)
+        .forEach(
+            it -> requests.send(it, "clientSoftwareName", "test", "clientSoftwareVersion", "1"));
+    requests.send(ApiKeys.DESCRIBE_QUORUM, "topicName", "__cluster_metadata");
+    requests.send(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, "replicas", 1);
+    requests.send(ApiKeys.ALTER_REPLICA_LOG_DIRS, "path", new FakeVolume().path());
+    requests.reject(ApiKeys.ELECT_LEADERS, Errors.ELECTION_NOT_NEEDED);
+    requests.reject(ApiKeys.UNREGISTER_BROKER, Errors.BROKER_ID_NOT_REGISTERED, "brokerId", 9);
+    requests.send(
+        ApiKeys.UPDATE_FEATURES,
+        "feature",
+        Feature.DURE_VERSION.featureName(),
+        "maxVersionLevel",
+        Feature.DURE_VERSION.max());
+    requests.send(new AdminRequest.DescribeNode(FIRST));
+    requests.send(new AdminRequest.ListUnflushedTopics(FIRST));
+    requests.send(
+        new AdminRequest.DescribeReplicas(
+            FIRST, List.of(new AdminRequest.DescribeReplicas.Partition(TOPIC, 0))));
+    requests.send(new AdminRequest.ListTopicProducers(FIRST, TOPIC));
+    requests.send(new AdminRequest.DescribeBalance());
+    requests.send(ApiKeys.INCREMENTAL_ALTER_CONFIGS, "name", "retention.ms", "value", "86400000");
+    requests.send(ApiKeys.ALTER_CONFIGS, "name", "index.interval.bytes", "value", "8192");
+    requests.send(ApiKeys.CREATE_PARTITIONS, "count", 2, "assignments", Optional.empty());
+    requests.send(
+        ApiKeys.CREATE_TOPICS,
+        "name",
+        "new",
+        "numPartitions",
+        1,
+        "replicationFactor",
+        1,
+        "assignments",
+        List.of(),
+        "configs",
+        List.of());
+    var client =
+        (GetTelemetrySubscriptionsResponseData) requests.send(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS);
+    requests.send(
+        ApiKeys.PUSH_TELEMETRY,
+        "clientInstanceId",
+        client.clientInstanceId(),
+        "subscriptionId",
+        client.subscriptionId());
+    security(requests);
+    console(site);
+  }
+
+  /** Simulated brokers have no SASL, join tokens or CAs. */
+  private static void security(Requests requests) {
+    requests.set(
+        "principal",
+        "User:ann",
+        "host",
+        "*",
+        "operation",
+        3,
+        "permissionType",
+        3,
+        "resourceTypeFilter",
+        2,
+        "entityType",
+        "user",
+        "entityName",
+        "ann");
+    Stream.of(ApiKeys.CREATE_ACLS, ApiKeys.DESCRIBE_ACLS, ApiKeys.DELETE_ACLS)
+        .forEach(requests::send);
+    requests.send(ApiKeys.ALTER_CLIENT_QUOTAS, "key", "producer_byte_rate", "value", 1e6);
+    requests.send(ApiKeys.DESCRIBE_CLIENT_QUOTAS, "match", "ann");
+    requests.send(
+        ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
+        "deletions",
+        List.of(),
+        "mechanism",
+        1,
+        "iterations",
+        4096,
+        "salt",
+        new byte[16],
+        "saltedPassword",
+        new byte[32]);
+    requests.send(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS);
+    Stream.of(ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE)
+        .forEach(it -> requests.reject(it, Errors.ILLEGAL_SASL_STATE));
+    Stream.of(
+            ApiKeys.CREATE_DELEGATION_TOKEN,
+            ApiKeys.RENEW_DELEGATION_TOKEN,
+            ApiKeys.EXPIRE_DELEGATION_TOKEN,
+            ApiKeys.DESCRIBE_DELEGATION_TOKEN)
+        .forEach(it -> requests.reject(it, Errors.DELEGATION_TOKEN_AUTH_DISABLED));
+    Stream.of(
+            new AdminRequest.CreateJoinToken(1, Optional.empty()),
+            new AdminRequest.ListJoinTokens(),
+            new AdminRequest.RevokeJoinToken("0".repeat(16), Optional.empty()),
+            new AdminRequest.DescribeAuthorities(),
+            new AdminRequest.AddAuthority(),
+            new AdminRequest.UseAuthority("a"),
+            new AdminRequest.DropAuthority("a"))
+        .forEach(it -> requests.reject(it, "--secure"));
+  }
+
+  /**
+   * The calls of the console that no request makes. {@code ArchitectureTest} allows it no others.
+   */
+  private static void console(SizedCluster site) {
+    Partitions partitions = site.cluster.node(FIRST).partitions();
+    site.measure(
+        "console",
+        () -> {
+          TaskScenarios.metrics(site);
+          partitions.traffic();
+          partitions.failures(Runnable::run, _ -> {});
+          partitions.listReplicas(Runnable::run, _ -> {});
+        });
   }
 }

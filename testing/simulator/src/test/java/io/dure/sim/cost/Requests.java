@@ -20,7 +20,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Sends requests to a cluster of one broker. Each is a step with the name of its operation. */
+/** Sends requests to any broker. Each is a step with the name of its operation. */
 final class Requests {
   private final SizedCluster site;
   private final Map<String, Object> common = new HashMap<>();
@@ -84,7 +84,10 @@ final class Requests {
         site.brokers
             .as(CompleteBrokers.ADMINISTRATOR)
             .<ApiMessage>call(
-                site.brokers.any(), 30_000, version.shortValue(), Messages.request(api, values)));
+                site.brokers.any(),
+                30_000,
+                version.shortValue(),
+                Messages.request(api, version.shortValue(), values)));
   }
 
   <R> R send(AdminRequest<R> request, Allowance... allowed) {

@@ -19,7 +19,15 @@ record Scenario(String name, int nodes, Content content, Consumer<SizedCluster> 
       all.add(new Scenario("failover", 3, content, TaskScenarios::failover));
       all.add(new Scenario("catch-up", 3, content, TaskScenarios::catchUp));
       all.add(new Scenario("reset", 3, content, TaskScenarios::reset));
+      all.add(new Scenario("cluster", 1, content, RequestScenarios::cluster));
+      all.add(new Scenario("transactions", 1, content, CoordinatorScenarios::transactions));
+      all.add(new Scenario("queues", 1, content, FeatureScenarios::queues));
+      all.add(new Scenario("backup", 1, content, FeatureScenarios::backup));
+      all.add(new Scenario("mirror", 1, content, FeatureScenarios::mirror));
     }
+    all.add(new Scenario("groups", 1, Content.TRANSACTIONS, CoordinatorScenarios::groups));
+    all.add(new Scenario("loading", 3, Content.TRANSACTIONS, CoordinatorScenarios::loading));
+    all.add(new Scenario("metadata", 1, Content.TRANSACTIONS, CoordinatorScenarios::metadata));
     return all;
   }
 

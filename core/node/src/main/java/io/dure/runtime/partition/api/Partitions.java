@@ -427,9 +427,12 @@ public interface Partitions {
     void checkLeadership(Consumer<Boolean> done);
 
     /**
-     * Reads complete committed batches. Intended only for replay, because it blocks on disk I/O.
-     * Returns empty at the end of the log.
+     * Returns whether {@link #readCommitted} can run now without waiting for the device or
+     * prolonging a long turn. Otherwise, {@code retry} runs later on the partition's event loop.
      */
+    boolean prepareRead(long offset, int maxBytes, Runnable retry);
+
+    /** Reads complete committed batches, for a replay. Returns empty at the end of the log. */
     Optional<ByteBuffer> readCommitted(long offset, int maxBytes);
 
     /** Appends one batch of records. Completes when it is committed or rejected. */

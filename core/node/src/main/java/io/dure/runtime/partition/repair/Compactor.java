@@ -167,6 +167,9 @@ public final class Compactor {
       return 0;
     }
     host.groupCommitLog().rollIfOld(wallMs);
+    if (host.partition().isInternal()) {
+      host.groupCommitLog().rollIfDoubled();
+    }
     if (!context.diskSpace().acceptsReplication(maxWriteBytes(host))) {
       return 0;
     }

@@ -69,7 +69,7 @@ public final class PartitionState implements PendingClientRequests.PartitionView
     return learners;
   }
 
-  boolean isInternal() {
+  public boolean isInternal() {
     return internal;
   }
 
