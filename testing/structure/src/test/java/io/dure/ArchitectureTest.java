@@ -337,6 +337,30 @@ class ArchitectureTest {
     });
   }
 
+  /**
+   * {@code CostTest} counts these calls and all requests, and thereby covers every console page.
+   */
+  @Test
+  void consoleReachesLogsOnlyThroughCountedCalls() {
+    String console =
+        "io\\.dure\\.(console\\.|server\\.(console\\.|NodeConsole|NodeStatusReader)).*";
+    String storage =
+        "io\\.dure\\.(base\\.Disk|log\\.[A-Z].*|runtime\\.partition\\.(?!api\\.Partition(Metrics|s\\$)).*)";
+    assertThat(
+            DURE.stream()
+                .filter(it -> it.getName().matches(console))
+                .flatMap(it -> it.getAccessesFromSelf().stream())
+                .filter(it -> it.getTargetOwner().getName().matches(storage))
+                .map(it -> it.getTargetOwner().getSimpleName() + "." + it.getName()))
+        .containsOnly(
+            "Partitions.read",
+            "Partitions.watch",
+            "Partitions.locate",
+            "Partitions.traffic",
+            "Partitions.failures",
+            "Partitions.listReplicas");
+  }
+
   /** These requests are not authorized, and some of them make changes. */
   @Test
   void consoleSendsNoRequestsThatAreReservedForNodes() {

@@ -7,6 +7,8 @@ import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class SimDiskTest {
@@ -91,5 +93,27 @@ class SimDiskTest {
       file.write(SECTOR, ByteBuffer.allocate(SECTOR));
     }
     assertThat(read("a", SECTOR, SECTOR)).containsOnly(0);
+  }
+
+  @Test
+  void deletedFileIsFreedAtItsLastClose() {
+    var metered = new SimDisk(new SimRng(1));
+    Map<DiskCost, Long> costs = new EnumMap<>(DiskCost.class);
+    metered.setMeter((cost, _, amount) -> costs.merge(cost, amount, Long::sum));
+    DiskFile first = metered.open("a");
+    DiskFile second = metered.open("a");
+    first.write(0, ByteBuffer.allocate(100));
+
+    metered.delete("a");
+    first.close();
+    assertThat(costs)
+        .containsEntry(DiskCost.USED_BYTES, 100L)
+        .doesNotContainKey(DiskCost.FREED_BYTES);
+
+    second.close();
+    assertThat(costs)
+        .containsEntry(DiskCost.FREED_BYTES, 100L)
+        .containsEntry(DiskCost.USED_BYTES, 0L)
+        .containsEntry(DiskCost.DESCRIPTORS, 0L);
   }
 }

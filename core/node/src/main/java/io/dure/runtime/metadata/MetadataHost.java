@@ -401,6 +401,11 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
     events.addFirst(event);
   }
 
+  /** Makes the replica request again the records that had to be read from the device. */
+  void onRecordsLoaded() {
+    on(new QuorumEvent.Tick(context.clock().nowMs()));
+  }
+
   /** Called when the quorum elects or loses the leader of {@code epoch}. */
   void onLeader(int epoch, Optional<NodeId> leader) {
     published.onLeader(epoch, leader);

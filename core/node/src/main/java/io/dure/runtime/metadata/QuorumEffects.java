@@ -14,6 +14,7 @@ import io.dure.quorum.QuorumState;
 import io.dure.replication.ReplicaEffect;
 import io.dure.replication.ReplicaEvent;
 import io.dure.replication.ReplicaMessage;
+import io.dure.runtime.host.DeviceLoads;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.peer.PeerMessage;
@@ -34,6 +35,7 @@ final class QuorumEffects {
   private final ControllerHost controller;
   private final CommitApplier applier;
   private final MetadataSnapshotter snapshotter;
+  private final Runnable resumeSending;
   private int ledEpoch = -1;
   private long highWatermark;
 
@@ -52,6 +54,7 @@ final class QuorumEffects {
     this.controller = host.controller();
     this.snapshotter = snapshotter;
     this.applier = applier;
+    this.resumeSending = host::onRecordsLoaded;
     this.highWatermark = groupCommitLog.log().startOffset();
   }
 
@@ -131,6 +134,12 @@ final class QuorumEffects {
    * them.
    */
   private ReplicaEvent.Sent sendRecords(ReplicaEffect.SendRecords wanted) {
+    DeviceLoads loads = groupCommitLog.loads();
+    if (wanted.from() < wanted.highWatermark()
+        && !loads.isInMemory(wanted.from(), GroupCommitLog.PUSH_BYTES, true)) {
+      loads.afterLoad(resumeSending);
+      return ReplicaEvent.Sent.nothing(wanted);
+    }
     BatchSpan records;
     try {
       records =

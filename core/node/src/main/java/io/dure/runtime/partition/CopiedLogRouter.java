@@ -19,8 +19,11 @@ record CopiedLogRouter(Function<PartitionId, LoopReplicas> owners) implements Co
         partition,
         epoch,
         leader -> {
-          Optional<Tail> tail = leader.map(MirrorAppends::tail);
-          caller.execute(() -> done.accept(tail));
+          if (leader.isEmpty()
+              || leader.get().prepareTail(() -> describe(partition, epoch, caller, done))) {
+            Optional<Tail> tail = leader.map(MirrorAppends::tail);
+            caller.execute(() -> done.accept(tail));
+          }
         });
   }
 

@@ -179,12 +179,27 @@ final class CoordinatorScenarios {
   }
 
   static void metadata(SizedCluster site) {
-    site.settings.put(StorageKeys.SNAPSHOT_RECORDS.key(), "20");
+    site.settings.put(StorageKeys.SNAPSHOT_RECORDS.key(), "50");
     site.restart();
     for (int i = 0; i < site.size.segments() * 10; i++) {
       site.configure("max.message.bytes", 1_000_000 + i);
     }
-    site.cluster.stop(FIRST);
+    site.cluster.voters().forEach(site.cluster::stop);
     site.measure("start with a long metadata log", site::start, OPENING, BLOCKING_READS);
+    site.cluster.voters().forEach(it -> site.cluster.disconnect(FIRST, it));
+    site.cluster.runForMs(3_000);
+    site.configure("max.message.bytes", 2_000_000);
+    // A log assumes that its most recent appends are in the page cache.
+    site.cluster.voters().forEach(site.cluster::stop);
+    site.cluster.startAll();
+    site.cluster.runForMs(3_000);
+    site.measure(
+        "catch-up of the metadata",
+        () -> {
+          site.cluster.reconnectAll();
+          site.await(
+              "the metadata is current",
+              () -> site.cluster.node(FIRST).image().endOffset() == site.image().endOffset());
+        });
   }
 }

@@ -39,6 +39,9 @@ final class FeatureScenarios {
   private static final String MIRROR = "mirror";
   private static final byte REJECT = 3;
 
+  /** Also limits the size of a fetch, which would otherwise be a whole segment. */
+  private static final long MIRROR_BYTES_PER_SECOND = 512 << 10;
+
   private FeatureScenarios() {}
 
   static void queues(SizedCluster site) {
@@ -64,7 +67,10 @@ final class FeatureScenarios {
         "share.partition.max.record.locks",
         "value",
         "100");
-    requests.send(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, "startOffset", site.log().endOffset() / 3);
+    requests.send(
+        ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+        "startOffset",
+        Content.committedOffsetNear(site.log().endOffset() / 3));
     requests.send(ApiKeys.SHARE_GROUP_HEARTBEAT);
     requests.send(ApiKeys.SHARE_GROUP_DESCRIBE);
     var fetched =
@@ -250,7 +256,8 @@ final class FeatureScenarios {
         "CreateMirror",
         () -> {
           requests.call(
-              new MirrorAdminRequest.CreateMirror(MIRROR, address, MirrorOptions.DEFAULTS));
+              new MirrorAdminRequest.CreateMirror(
+                  MIRROR, address, MirrorOptions.DEFAULTS.withRate(MIRROR_BYTES_PER_SECOND)));
           site.await("the topic exists", () -> site.image().topic(TOPIC).isPresent());
           site.configure("internal.segment.bytes", source.size.segmentBytes());
           awaitCopy(site, source);

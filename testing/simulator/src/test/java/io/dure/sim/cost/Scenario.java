@@ -15,6 +15,7 @@ record Scenario(String name, int nodes, Content content, Consumer<SizedCluster> 
       all.add(new Scenario("retention", 1, content, TaskScenarios::retention));
       all.add(new Scenario("compaction", 1, content, TaskScenarios::compaction));
       all.add(new Scenario("scrub", 1, content, TaskScenarios::scrub));
+      all.add(new Scenario("repair", 3, content, TaskScenarios::repair));
       all.add(new Scenario("restarts", 1, content, TaskScenarios::appendsAndRestarts));
       all.add(new Scenario("failover", 3, content, TaskScenarios::failover));
       all.add(new Scenario("catch-up", 3, content, TaskScenarios::catchUp));
@@ -27,7 +28,7 @@ record Scenario(String name, int nodes, Content content, Consumer<SizedCluster> 
     }
     all.add(new Scenario("groups", 1, Content.TRANSACTIONS, CoordinatorScenarios::groups));
     all.add(new Scenario("loading", 3, Content.TRANSACTIONS, CoordinatorScenarios::loading));
-    all.add(new Scenario("metadata", 1, Content.TRANSACTIONS, CoordinatorScenarios::metadata));
+    all.add(new Scenario("metadata", 3, Content.TRANSACTIONS, CoordinatorScenarios::metadata));
     return all;
   }
 

@@ -14,8 +14,10 @@ import io.dure.base.PartitionId;
 import io.dure.config.StorageKeys;
 import io.dure.controller.api.Command;
 import io.dure.log.PartitionLog;
+import io.dure.log.segment.Segment;
 import io.dure.runtime.partition.api.PartitionMetrics;
 import io.dure.runtime.settings.NodeSettings;
+import io.dure.runtime.storage.PartitionDirectories;
 import java.util.List;
 import java.util.Optional;
 
@@ -84,6 +86,26 @@ final class TaskScenarios {
         "scrub",
         () -> site.await("the log is read", () -> metrics(site).scrub().readBytes() >= bytes),
         EACH_RECORD);
+  }
+
+  static void repair(SizedCluster site) {
+    site.settings.remove(StorageKeys.SCRUB_INTERVAL_MS.key());
+    site.restart();
+    site.cluster
+        .disk(FIRST)
+        .flipBit(
+            PartitionDirectories.name(TOPIC, 0) + "/" + Segment.name(0),
+            site.size.segmentBytes() / 2,
+            1);
+    site.measure(
+        "repair",
+        () -> {
+          site.await("the batch is repaired", () -> metrics(site).scrub().repaired() > 0);
+          site.await(
+              "the scrub ends", () -> metrics(site).scrub().readBytes() >= site.log().sizeBytes());
+        },
+        EACH_RECORD,
+        BLOCKING_READS);
   }
 
   static PartitionMetrics metrics(SizedCluster site) {

@@ -7,6 +7,8 @@ import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchFormat;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.model.CopySeal;
+import io.dure.runtime.host.DeviceLoads;
+import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.partition.api.CopiedLogs;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.replica.ReplicaHost;
@@ -26,6 +28,20 @@ public final class MirrorAppends {
   public MirrorAppends(ReplicaHost host, ProducerAdmission admission) {
     this.host = host;
     this.appends = new PartitionAppends(host, admission);
+  }
+
+  /**
+   * Returns whether {@link #tail} need not wait for the device, and otherwise runs {@code retry}
+   * later.
+   */
+  public boolean prepareTail(Runnable retry) {
+    DeviceLoads loads = host.groupCommitLog().loads();
+    boolean isInMemory =
+        loads.isInMemory(host.log().endOffset() - 1, GroupCommitLog.PUSH_BYTES, true);
+    if (!isInMemory) {
+      loads.afterLoad(retry);
+    }
+    return isInMemory;
   }
 
   public CopiedLogs.Tail tail() {
