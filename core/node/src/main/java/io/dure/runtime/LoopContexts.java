@@ -17,6 +17,7 @@ import io.dure.runtime.settings.NodeSettings;
 import io.dure.runtime.states.ReplicaStates;
 import io.dure.runtime.storage.DirectoryLocks;
 import io.dure.runtime.storage.DiskSpaceGuard;
+import io.dure.runtime.storage.FileReaper;
 import io.dure.runtime.storage.NewDirectories;
 import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.runtime.storage.StrayDirectories;
@@ -42,10 +43,16 @@ final class LoopContexts {
       BiFunction<Loop, Integer, PeerSender> senders) {
     this.settings = settings;
     this.environment = environment;
-    PartitionDirectories.deleteAllRetired(environment.disk());
+
     var diskSpace =
         new DiskSpaceGuard(
             environment.disk(), settings.get(StorageKeys.DISK_RESERVE_BYTES), this::unwrittenBytes);
+    var reaper =
+        new FileReaper(
+            environment.disk(), environment.backgroundTasks(), environment.loops().getFirst());
+    // On a full disk, the following steps need the space.
+    PartitionDirectories.listRetired(environment.disk())
+        .forEach(diskSpace.isLow() ? environment.disk()::delete : reaper::removeDirectory);
     this.states = ReplicaStates.open(environment.disk(), environment.flushes(), settings);
     this.journal = Journal.open(environment.disk(), environment.flushes(), settings.journal());
     DirectoryLocks directories = new DirectoryLocks();
@@ -69,6 +76,7 @@ final class LoopContexts {
               durabilityContext(loop),
               directories,
               newDirectories,
+              reaper,
               new MemoryBudget(
                   LoopContext.tailLimit(environment.memory(), environment.loops().size())),
               replicationThrottle,

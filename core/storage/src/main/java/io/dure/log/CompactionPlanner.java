@@ -142,7 +142,7 @@ final class CompactionPlanner {
     points.recordCompactionSync(into, group.end());
     written.rename(); // this replaces the first source's file
     sources.getFirst().release().ifPresent(logState::closeLater);
-    sources.subList(1, sources.size()).forEach(logState::delete);
+    logState.deleteLater(sources.subList(1, sources.size()));
     logState.segments.subList(first, first + sources.size()).clear();
     logState.segments.add(first, into);
     into.finish(logState.settings());

@@ -110,7 +110,7 @@ record LogAppender(
     Segment full = logState.active();
     full.finish(logState.settings());
     full.unloadIndexes();
-    var next = Segment.empty(logState.disk, logState.directory, logState.history().end());
+    var next = Segment.empty(logState.files, logState.history().end());
     next.file();
     if (logState.settings().preallocate()) {
       next.preallocate(logState.settings());

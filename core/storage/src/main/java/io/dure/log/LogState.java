@@ -17,6 +17,7 @@ import io.dure.log.segment.AbortedIndex;
 import io.dure.log.segment.AbortedTxn;
 import io.dure.log.segment.DeletedFiles;
 import io.dure.log.segment.IndexVerification;
+import io.dure.log.segment.LogFiles;
 import io.dure.log.segment.LogSlice;
 import io.dure.log.segment.Segment;
 import io.dure.log.settings.LogSettings;
@@ -24,10 +25,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -36,7 +35,6 @@ import java.util.stream.Stream;
  * points. Confined to the log's event loop.
  */
 public final class LogState {
-  private static final int LOADED_SEGMENTS = 4;
 
   /**
    * The time in milliseconds after which the file of an unused segment is closed. It must exceed
@@ -48,10 +46,12 @@ public final class LogState {
   /** The same timeout when the process is low on file descriptors. */
   public static final long UNUSED_LOW_DESCRIPTORS_MS = 20_000;
 
+  final LogFiles files;
   final Disk disk;
   final String directory;
   final List<Segment> segments;
   private final PackedProducers producers;
+  private final ProducerSnapshots snapshots;
 
   /** Absent while the log is idle. */
   private Optional<RecentAppends> recent = Optional.empty();
@@ -88,14 +88,16 @@ public final class LogState {
   private Optional<UnreadableBatch> unreadable = Optional.empty();
   private boolean unreadableReported;
 
-  LogState(Disk disk, String directory, LogSettings settings, LogRecovery.Result found) {
-    this.disk = disk;
-    this.directory = directory;
+  LogState(LogFiles files, LogSettings settings, LogRecovery.Result found) {
+    this.files = files;
+    this.disk = files.disk();
+    this.directory = files.directory();
     this.settings = settings;
     this.segments = new ArrayList<>(found.segments());
     this.retired = List.copyOf(found.leftovers());
     this.producers = new PackedProducers(found.producers());
     this.history = found.history();
+    this.snapshots = found.snapshots();
     this.flushedEnd = found.recoveryPoint().end();
     this.cleanedEnd = found.recoveryPoint().cleanedEnd();
     // A log that was truncated because of corruption may end below its visible start offset.
@@ -117,7 +119,7 @@ public final class LogState {
   }
 
   ProducerSnapshots snapshots() {
-    return new ProducerSnapshots(disk, directory);
+    return snapshots;
   }
 
   EpochFile epochFile() {
@@ -319,10 +321,6 @@ public final class LogState {
     return directory + "/" + Segment.name(segment.base());
   }
 
-  Set<Long> bases() {
-    return segments.stream().map(Segment::base).collect(Collectors.toSet());
-  }
-
   Segment active() {
     return segments.getLast();
   }
@@ -339,22 +337,17 @@ public final class LogState {
 
   /** Returns the index of the segment that contains, or would contain, {@code offset}. */
   int indexOf(long offset) {
-    for (int i = segments.size() - 1; i > 0; i--) {
-      if (segments.get(i).base() <= offset) {
-        unloadOthers(i);
-        return i;
+    int low = 0;
+    int high = segments.size() - 1;
+    while (low < high) {
+      int middle = (low + high + 1) >>> 1;
+      if (segments.get(middle).base() <= offset) {
+        low = middle;
+      } else {
+        high = middle - 1;
       }
     }
-    return 0;
-  }
-
-  /** Keeps the indexes of only a few segments in memory. */
-  private void unloadOthers(int used) {
-    if (segments.size() > LOADED_SEGMENTS && !segments.get(used).hasLoadedIndexes()) {
-      for (int i = 0; i < segments.size() - 1; i++) {
-        segments.get(i).unloadIndexes();
-      }
-    }
+    return low;
   }
 
   /** Returns the end offset (exclusive) of segment {@code i}. */
@@ -411,9 +404,10 @@ public final class LogState {
   }
 
   void closeAll() {
+    files.remover().stop();
     segments.forEach(Segment::closeFile);
     retired.forEach(Segment::closeFile);
-    deleted.ifPresent(DeletedFiles::closeAll);
+    deleted.ifPresent(it -> it.closeAll(files.remover()::close));
   }
 
   /**
@@ -448,12 +442,30 @@ public final class LogState {
   }
 
   /**
+   * Like {@link #delete}, without any disk operation, for segments that a durable recovery point
+   * omits and that precede its last segment.
+   */
+  void deleteLater(List<Segment> obsolete) {
+    obsolete.forEach(segment -> segment.release().ifPresent(this::closeLater));
+    files.remover().removeLater(List.copyOf(obsolete).stream().flatMap(Segment::paths));
+  }
+
+  /** Deletes all segments of a log that has durably been reset to {@code start}. */
+  void deleteAll(long start) {
+    List<Segment> all = Stream.concat(retired.stream(), segments.stream()).toList();
+    all.stream().filter(it -> it.base() >= start).forEach(this::delete);
+    deleteLater(all.stream().filter(it -> it.base() < start).toList());
+    retired = List.of();
+    segments.clear();
+  }
+
+  /**
    * Deletes the removed segments below {@code base}, the first segment of a durable recovery point.
    */
   void deleteRetiredBefore(long base) {
     List<Segment> gone = retired.stream().filter(segment -> segment.base() < base).toList();
     if (!gone.isEmpty()) {
-      gone.forEach(this::delete);
+      deleteLater(gone);
       retired = List.copyOf(retired.stream().filter(segment -> segment.base() >= base).toList());
       snapshots().deleteBefore(base);
     }

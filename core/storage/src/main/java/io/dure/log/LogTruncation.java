@@ -8,6 +8,7 @@ import io.dure.log.producer.ProducerReplay;
 import io.dure.log.producer.ProducerTable;
 import io.dure.log.segment.Segment;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -72,6 +73,9 @@ final class LogTruncation {
   void resetTo(long start, ByteBuffer producersBefore) {
     logState.nextGeneration();
     logState.clearRecent();
+    if (start < logState.history().end()) {
+      logState.files.remover().removeQueued(); // their offsets may be used again
+    }
     logState.restartedAt(start);
     logState.producers().replaceWith(tableOf(producersBefore));
     if (!logState.producers().isEmpty()) {
@@ -80,11 +84,9 @@ final class LogTruncation {
     points.resetSync();
     logState.snapshots().deleteBefore(start);
     logState.snapshots().deleteAfter(logState.producers().isEmpty() ? -1 : start);
-    logState.deleteRetiredBefore(Long.MAX_VALUE);
-    logState.segments.forEach(Segment::delete);
-    logState.segments.clear();
+    logState.deleteAll(start);
     logState.disk.flushDirectory(logState.directory);
-    var only = Segment.empty(logState.disk, logState.directory, start);
+    var only = Segment.empty(logState.files, start);
     only.file();
     // Flush now: the recovery point lists the file, so the log may be considered corrupt without
     // it.
@@ -137,10 +139,10 @@ final class LogTruncation {
       snapshotProducersAt(base);
     }
     points.moveStartSync(offset, base);
-    for (int i = 0; i < first; i++) {
-      logState.delete(logState.segments.removeFirst());
-    }
     if (first > 0) {
+      List<Segment> replaced = logState.segments.subList(0, first);
+      logState.deleteLater(replaced);
+      replaced.clear();
       logState.snapshots().deleteBefore(base);
     }
   }

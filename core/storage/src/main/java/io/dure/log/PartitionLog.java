@@ -15,6 +15,7 @@ import io.dure.log.recovery.LogRecovery;
 import io.dure.log.recovery.RecoveryPointFiles;
 import io.dure.log.segment.AbortedTxn;
 import io.dure.log.segment.DirectTail;
+import io.dure.log.segment.LogFiles;
 import io.dure.log.segment.LogSlice;
 import io.dure.log.segment.Segment;
 import io.dure.log.segment.TimedOffset;
@@ -87,7 +88,7 @@ public final class PartitionLog implements AutoCloseable {
    * start of the corruption; see {@link #incompleteReason}.
    */
   public static PartitionLog open(Disk disk, String directory, LogSettings settings) {
-    return open(disk, directory, settings, 0, UNKNOWN_EPOCH);
+    return open(LogFiles.standalone(disk, directory), settings, 0, UNKNOWN_EPOCH);
   }
 
   /**
@@ -100,11 +101,12 @@ public final class PartitionLog implements AutoCloseable {
    *     not be lower than any epoch passed to {@link #onEpochAdopted}
    */
   public static PartitionLog open(
-      Disk disk, String directory, LogSettings settings, long minEnd, int lastEpoch) {
+      LogFiles files, LogSettings settings, long minEnd, int lastEpoch) {
+    Disk disk = files.disk();
+    String directory = files.directory();
     var recoveryPointFiles = new RecoveryPointFiles(disk, directory);
-    var found =
-        new LogRecovery(disk, directory, settings, recoveryPointFiles, minEnd, lastEpoch).run();
-    var logState = new LogState(disk, directory, settings, found);
+    var found = new LogRecovery(files, settings, recoveryPointFiles, minEnd, lastEpoch).run();
+    var logState = new LogState(files, settings, found);
     var log =
         new PartitionLog(
             logState,
@@ -137,6 +139,10 @@ public final class PartitionLog implements AutoCloseable {
       new DamageQuarantine(logState.disk, logState.directory).clear();
       incompleteReason = Optional.empty();
     }
+  }
+
+  public LogFiles files() {
+    return logState.files;
   }
 
   public EpochHistory history() {

@@ -50,6 +50,9 @@ final class RecoveryPointManager {
     this.recoveryPointFiles = recoveryPointFiles;
     this.last = found.recoveryPoint();
     this.awaitsFirstAppend = found.history().end() == 0;
+    if (!found.leftovers().isEmpty()) {
+      startMoved(); // the flushes that follow let an idle log delete them
+    }
   }
 
   // ---- scheduling ----
@@ -229,8 +232,15 @@ final class RecoveryPointManager {
     }
     Segment active = logState.segments.get(logState.indexOfBase(taken.last().base()));
     active.writeIndexes();
-    encodedProducers.ifPresent(
-        bytes -> logState.snapshots().write(taken.end(), bytes, logState.bases()));
+    encodedProducers.ifPresent(bytes ->
+        logState
+            .snapshots()
+            .write(
+                taken.end(),
+                bytes,
+                logState.segments.getFirst().base(),
+                logState.producers().committed(),
+                logState::indexOf));
     RecoveryPoint next =
         taken
             .withClosed(closedBefore(taken.last().base()))

@@ -11,6 +11,7 @@ import io.dure.log.format.BatchFormat;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.recovery.EpochFile;
+import io.dure.log.segment.LogFiles;
 import io.dure.log.settings.LogSettings;
 import io.dure.replication.ReplicaState;
 import io.dure.runtime.states.ReplicaStates;
@@ -20,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
@@ -28,7 +30,11 @@ import java.util.stream.Stream;
  * next startup could not reproduce. All methods block.
  */
 public record LogOpener(
-    Disk disk, ReplicaStates states, Journal journal, NewDirectories newDirectories) {
+    Disk disk,
+    ReplicaStates states,
+    Journal journal,
+    NewDirectories newDirectories,
+    BiFunction<Disk, String, LogFiles> logFiles) {
   /**
    * Opens a log. A partition that has no directory gets one when it first stores something.
    *
@@ -41,7 +47,8 @@ public record LogOpener(
     if (id.equals(PartitionId.METADATA)) {
       files.create(); // it also holds the snapshots
     }
-    PartitionLog log = PartitionLog.open(files, directory, settings, storedEnd, state.epoch());
+    PartitionLog log =
+        PartitionLog.open(logFiles.apply(files, directory), settings, storedEnd, state.epoch());
     Unflushed unflushed = replayJournal(id, UnflushedMark.read(files, directory), log);
     if (unflushed == Unflushed.NONE || unflushed == Unflushed.REPLAYED) {
       replayWithoutMark(id, log, state.epoch());

@@ -1,6 +1,5 @@
 package io.dure.runtime.host;
 
-import io.dure.base.DiskFile;
 import io.dure.durability.DurabilityEvent;
 import io.dure.log.AppendInfo;
 import io.dure.log.AppendOrigin;
@@ -201,7 +200,7 @@ public final class GroupCommitLog {
 
   /** Flushes recovered records that are not known to be durable. Must be called after opening. */
   public void flushRecovered() {
-    if (log.needsFlush()) {
+    if (log.needsFlush() || log.isStartPending()) {
       written();
     }
   }
@@ -216,6 +215,7 @@ public final class GroupCommitLog {
    */
   public void abandon() {
     abandoned = true;
+    log.files().remover().stop();
     context.states().onLogFailed();
     durability.stop(() -> {});
     dropRecentRecords();
@@ -288,13 +288,8 @@ public final class GroupCommitLog {
   public void onTick(long nowMs) {
     durability.onTick(nowMs);
     if (!durability.isWorking() && !compacting && !isClosing()) {
-      log.takeExpiredFiles(nowMs).forEach(this::closeInBackground);
+      log.takeExpiredFiles(nowMs).forEach(log.files().remover()::close);
     }
-  }
-
-  /** The file system frees a deleted file at its last close, which takes long for a segment. */
-  private void closeInBackground(DiskFile file) {
-    context.backgroundTasks().submit(file::close, context.loop(), () -> {});
   }
 
   /** Sets whether a compaction is in progress, including the pauses between its steps. */

@@ -2,6 +2,7 @@ package io.dure.runtime.host;
 
 import io.dure.base.Clock;
 import io.dure.base.Disk;
+import io.dure.log.segment.LogFiles;
 import io.dure.memory.MemoryBudget;
 import io.dure.memory.MemoryBudgets;
 import io.dure.runtime.durability.DurabilityContext;
@@ -16,6 +17,7 @@ import io.dure.runtime.settings.NodeSettings;
 import io.dure.runtime.states.ReplicaStates;
 import io.dure.runtime.storage.DirectoryLocks;
 import io.dure.runtime.storage.DiskSpaceGuard;
+import io.dure.runtime.storage.FileReaper;
 import io.dure.runtime.storage.NewDirectories;
 
 /**
@@ -40,6 +42,7 @@ public record LoopContext(
     DurabilityContext durability,
     DirectoryLocks directories,
     NewDirectories newDirectories,
+    FileReaper reaper,
     MemoryBudget tailBytes,
     ReplicationThrottle replicationThrottle,
     DiskSpaceGuard diskSpace,
@@ -61,7 +64,12 @@ public record LoopContext(
   }
 
   public LogOpener logOpener() {
-    return new LogOpener(disk, states, journal(), newDirectories);
+    return new LogOpener(
+        disk,
+        states,
+        journal(),
+        newDirectories,
+        (files, directory) -> new LogFiles(files, directory, reaper.forLog()));
   }
 
   /**

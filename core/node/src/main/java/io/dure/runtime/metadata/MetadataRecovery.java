@@ -8,6 +8,7 @@ import io.dure.base.PartitionId;
 import io.dure.durability.Completeness;
 import io.dure.durability.Evidence;
 import io.dure.log.PartitionLog;
+import io.dure.log.segment.LogFiles;
 import io.dure.log.segment.TimedOffset;
 import io.dure.log.settings.LogSettings;
 import io.dure.metadata.ClusterImage;
@@ -99,8 +100,7 @@ public final class MetadataRecovery {
     ReplicaStates states = states(disk);
     PartitionLog log =
         PartitionLog.open(
-            disk,
-            PartitionDirectories.METADATA,
+            LogFiles.standalone(disk, PartitionDirectories.METADATA),
             LogSettings.DEFAULT,
             states.minEnd(PartitionId.METADATA),
             states.quorum().epoch());

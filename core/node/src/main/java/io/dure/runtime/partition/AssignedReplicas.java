@@ -83,6 +83,7 @@ final class AssignedReplicas {
             context.journal(),
             context.directories(),
             context.backgroundTasks(),
+            context.reaper(),
             context.loop());
   }
 

@@ -6,9 +6,11 @@ import io.dure.runtime.durability.Journal;
 import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.states.ReplicaStates;
 import io.dure.runtime.storage.DirectoryLocks;
+import io.dure.runtime.storage.FileReaper;
 import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.runtime.storage.StrayDirectories;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 
 /**
  * Deletes the files of replicas that one event loop has removed. The replica's joined epoch is
@@ -24,6 +26,7 @@ public final class ReplicaRemoval {
   private final Journal journal;
   private final DirectoryLocks directories;
   private final FlushQueue backgroundTasks;
+  private final FileReaper reaper;
   private final Executor loop;
   private long count;
 
@@ -38,6 +41,7 @@ public final class ReplicaRemoval {
       Journal journal,
       DirectoryLocks directories,
       FlushQueue backgroundTasks,
+      FileReaper reaper,
       Executor loop) {
     this.disk = disk;
     this.states = states;
@@ -45,11 +49,17 @@ public final class ReplicaRemoval {
     this.directories = directories;
     this.backgroundTasks = backgroundTasks;
     this.loop = loop;
+    this.reaper = reaper;
   }
 
   /** Deletes a closed replica that holds the lock on its directory. */
   public void delete(String directory, PartitionId partition) {
-    String gone = PartitionDirectories.retiredName(partition, count++);
+    // The directory that an earlier process has renamed may still be waiting for its deletion.
+    String gone =
+        Stream.generate(() -> PartitionDirectories.retiredName(partition, count++))
+            .filter(name -> !disk.exists(name))
+            .findFirst()
+            .orElseThrow();
     states.forget(partition, loop, () -> retire(directory, partition, gone));
   }
 
@@ -91,7 +101,7 @@ public final class ReplicaRemoval {
         loop,
         () -> {
           released(directory, partition);
-          backgroundTasks.submit(() -> disk.delete(gone), loop, () -> {});
+          reaper.removeDirectory(gone);
         });
   }
 

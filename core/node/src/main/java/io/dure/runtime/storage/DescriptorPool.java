@@ -18,7 +18,9 @@ import java.util.SequencedSet;
  * file on its next use. Other files are open only briefly or are few, and are not pooled.
  *
  * <p>A file is reopened by name. Before a segment or its directory is deleted or renamed, its open
- * files therefore leave the pool and keep their descriptors until they are closed.
+ * files therefore leave the pool and keep their descriptors until they are closed. They may have a
+ * quarter of the capacity. Further ones lose their descriptor, so a reader that still uses one
+ * fails.
  *
  * <p>Thread-safe. The pool's monitor is never held during I/O or while a file's monitor is
  * acquired.
@@ -29,7 +31,12 @@ public final class DescriptorPool extends ForwardingDisk {
   /** The number of files examined in search of one that is flushed and not recently used. */
   private static final int CANDIDATES = 16;
 
+  private static final int MIN_KEPT = 16;
+
   private final int capacity;
+
+  /** The number of descriptors that deleted and renamed files hold. */
+  private int kept;
 
   /** The files that have a descriptor, in the order in which they are examined. */
   private final SequencedSet<PooledFile> holders = new LinkedHashSet<>();
@@ -82,7 +89,7 @@ public final class DescriptorPool extends ForwardingDisk {
 
   /** Selects a file by the clock algorithm. Returns empty if the pool has room. */
   private synchronized Optional<PooledFile> nextToClose() {
-    if (holders.size() < capacity) {
+    if (holders.isEmpty() || holders.size() + kept < capacity) {
       return Optional.empty();
     }
     PooledFile best = holders.getFirst();
@@ -112,6 +119,17 @@ public final class DescriptorPool extends ForwardingDisk {
     holders.remove(file);
   }
 
+  /** Returns whether a file that leaves the pool may have a descriptor, and counts it if so. */
+  synchronized boolean tryKeep(boolean isRequired) {
+    boolean keeps = isRequired || kept < Math.max(MIN_KEPT, capacity / 4);
+    kept += keeps ? 1 : 0;
+    return keeps;
+  }
+
+  synchronized void onKeptClosed() {
+    kept--;
+  }
+
   synchronized void remove(PooledFile file) {
     holders.remove(file);
     byDirectory.computeIfPresent(
@@ -126,15 +144,20 @@ public final class DescriptorPool extends ForwardingDisk {
 
   @Override
   public void rename(String from, String to) {
-    filesAt(from).forEach(PooledFile::leavePool);
-    filesAt(to).forEach(PooledFile::leavePool);
+    filesAt(from).forEach(this::expel);
+    filesAt(to).forEach(this::expel);
     disk.rename(from, to);
   }
 
   @Override
   public void delete(String name) {
-    filesAt(name).forEach(PooledFile::leavePool);
+    filesAt(name).forEach(this::expel);
     disk.delete(name);
+  }
+
+  private void expel(PooledFile file) {
+    file.leavePool();
+    makeRoom();
   }
 
   /** Returns the files that have this name or are directly in this directory. */

@@ -154,14 +154,14 @@ public final class PartitionDirectories {
     }
   }
 
-  /** Deletes the renamed directories left by an earlier process. */
-  public static void deleteAllRetired(Disk disk) {
+  /** Returns the renamed directories left by an earlier process, which may now be deleted. */
+  public static List<String> listRetired(Disk disk) {
     List<String> retired =
         disk.list("").stream().filter(directory -> directory.endsWith(RETIRED)).toList();
     if (!retired.isEmpty()) {
       disk.flushDirectory(""); // that process may have exited before the rename was durable
-      retired.forEach(disk::delete);
     }
+    return retired;
   }
 
   static Optional<TopicId> readMark(Disk disk, String directory) {

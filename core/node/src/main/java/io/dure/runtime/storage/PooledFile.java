@@ -22,6 +22,8 @@ final class PooledFile implements DiskFile {
     POOLED,
     /** The name may refer to another file, so the descriptor is kept. */
     UNPOOLED,
+    /** The name may refer to another file, and the descriptor was closed after a flush. */
+    REVOKED,
     CLOSED
   }
 
@@ -145,6 +147,9 @@ final class PooledFile implements DiskFile {
 
   @Override
   public void flush() {
+    if (!beginUnlessRevoked()) {
+      return;
+    }
     DiskFile file = begin();
     try {
       long covered = beginFlush();
@@ -153,6 +158,12 @@ final class PooledFile implements DiskFile {
     } finally {
       end();
     }
+  }
+
+  /** Marks the file as unflushed, which prevents a revocation until the flush has ended. */
+  private synchronized boolean beginUnlessRevoked() {
+    flushed = state == State.REVOKED && flushFailure.isEmpty();
+    return !flushed;
   }
 
   private synchronized long beginFlush() {
@@ -170,6 +181,9 @@ final class PooledFile implements DiskFile {
 
   @Override
   public synchronized void close() {
+    if (state == State.UNPOOLED) {
+      pool.onKeptClosed();
+    }
     state = State.CLOSED;
     pool.remove(this);
     Optional<DiskFile> open = descriptor;
@@ -189,7 +203,7 @@ final class PooledFile implements DiskFile {
   }
 
   private synchronized DiskFile beginWithDescriptor() {
-    if (state == State.CLOSED) {
+    if (state == State.CLOSED || state == State.REVOKED) {
       throw new DiskException("cannot use " + name + ": the file is closed");
     }
     if (descriptor.isEmpty()) {
@@ -242,14 +256,23 @@ final class PooledFile implements DiskFile {
     pool.onDescriptorReleased(this);
   }
 
-  /** Reopens the file if necessary, and keeps its descriptor from now on. */
+  /** Keeps a descriptor from now on, if the pool allows it. Reopens the file if necessary. */
   synchronized void leavePool() {
-    if (state == State.POOLED) {
-      if (descriptor.isEmpty()) {
-        descriptor = Optional.of(pool.reopen(this));
+    if (state != State.POOLED) {
+      return;
+    }
+    if (pool.tryKeep(callsInProgress > 0 || !flushed)) {
+      try {
+        descriptor = descriptor.or(() -> Optional.of(pool.reopen(this)));
+      } catch (DiskException e) {
+        pool.onKeptClosed();
+        throw e;
       }
       state = State.UNPOOLED;
-      pool.remove(this);
+    } else {
+      releaseDescriptor();
+      state = State.REVOKED;
     }
+    pool.remove(this);
   }
 }

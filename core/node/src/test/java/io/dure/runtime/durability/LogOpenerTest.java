@@ -8,6 +8,7 @@ import io.dure.base.TopicId;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.LogFixture;
+import io.dure.log.segment.LogFiles;
 import io.dure.log.settings.LogSettings;
 import io.dure.replication.ReplicaState;
 import io.dure.runtime.loop.ManualFlushes;
@@ -36,7 +37,12 @@ class LogOpenerTest {
   private OpenedLog restart(ReplicaState stored) {
     disk.restore(disk.copy());
     var opener =
-        new LogOpener(disk, ReplicaStates.open(disk, flushes), journal(), new NewDirectories(disk));
+        new LogOpener(
+            disk,
+            ReplicaStates.open(disk, flushes),
+            journal(),
+            new NewDirectories(disk),
+            LogFiles::standalone);
     return opener.open(ID, DIRECTORY, settings, stored, 0);
   }
 

@@ -10,6 +10,7 @@ import io.dure.runtime.partition.ReplicaRemoval;
 import io.dure.runtime.settings.JournalSettings;
 import io.dure.runtime.states.ReplicaStates;
 import io.dure.runtime.storage.DirectoryLocks;
+import io.dure.runtime.storage.FileReaper;
 import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
@@ -29,7 +30,8 @@ class ReplicaRemovalTest {
   private final Journal journal = Journal.open(disk, flushes, JournalSettings.DEFAULT);
   private final DirectoryLocks directories = new DirectoryLocks();
   private final ReplicaRemoval removal =
-      new ReplicaRemoval(disk, states, journal, directories, chores, DIRECT);
+      new ReplicaRemoval(
+          disk, states, journal, directories, chores, new FileReaper(disk, chores, DIRECT), DIRECT);
 
   private void open() {
     assertThat(directories.claim(DIRECTORY, PARTITION, DIRECT, () -> {})).isTrue();

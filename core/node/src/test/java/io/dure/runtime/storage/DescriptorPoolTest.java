@@ -11,6 +11,7 @@ import io.dure.sim.SimRng;
 import java.lang.reflect.Modifier;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
@@ -139,5 +140,35 @@ class DescriptorPoolTest {
     return Stream.of(wrapper.getMethods())
         .filter(it -> it.getDeclaringClass() == from && !Modifier.isStatic(it.getModifiers()))
         .map(Object::toString);
+  }
+
+  @Test
+  void deletedFilesKeepALimitedNumberOfDescriptors() {
+    List<DiskFile> opened = new ArrayList<>();
+    var counted =
+        new DescriptorPool(
+            new ForwardingDisk(disk) {
+              @Override
+              public DiskFile open(String name) {
+                opened.add(super.open(name));
+                return opened.getLast();
+              }
+            },
+            100);
+    List<DiskFile> files =
+        IntStream.range(0, 1_000).mapToObj(i -> write(counted.open(i + ".log"), i)).toList();
+    files.forEach(DiskFile::flush);
+
+    files.forEach(it -> counted.delete(it.name()));
+
+    assertThat(opened).filteredOn(SimDisk::isOpen).hasSize(25);
+    assertThat(read(files.get(24))).isEqualTo(24);
+    assertThatThrownBy(files.get(25)::size).hasMessageContaining("closed");
+    files.get(25).flush();
+    files.forEach(DiskFile::close);
+    DiskFile later = write(counted.open("later.log"), 7);
+    later.flush();
+    counted.delete("later.log");
+    assertThat(read(later)).isEqualTo(7);
   }
 }

@@ -40,7 +40,7 @@ public final class SegmentWriter {
     for (Compaction.Source source : group.sources()) {
       version = Math.max(version, source.segment().version() + 1);
     }
-    this.segment = Segment.compacted(disk, directory, group.base(), version);
+    this.segment = group.sources().getFirst().segment().successor(version);
     this.name = directory + "/" + Segment.name(group.base()) + "." + version + CLEANED;
     disk.delete(name);
     this.file = disk.open(name);
@@ -116,7 +116,8 @@ public final class SegmentWriter {
    * a crash interrupts the rename, recovery completes it.
    */
   public void rename() {
-    segment.swapIn(name, file);
+    file.close();
+    segment.swapIn(name);
   }
 
   public void abandon() {

@@ -3,28 +3,57 @@ package io.dure.log.producer;
 import io.dure.base.Disk;
 import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
+import io.dure.log.files.FileRemover;
+import io.dure.log.segment.LogFiles;
 import java.nio.ByteBuffer;
-import java.util.Comparator;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongToIntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The snapshots of a log's producer table, each named after the offset (exclusive) that it covers.
- * The most recent few are retained and, as in Kafka, so is the snapshot at the base offset of every
- * segment. The first segment's snapshot is the only record of earlier producers, so it has a backup
- * copy. A torn or unreadable snapshot is treated as missing.
+ * The most recent few are retained, and so is the first one in every segment, which is at its base
+ * offset if the log had producers then. The first segment's snapshot is the only record of earlier
+ * producers, so it has a backup copy. A torn or unreadable snapshot is treated as missing.
  */
 public final class ProducerSnapshots {
   private static final int KEPT = 3;
+  private static final int MAX_PRUNED_AT_ONCE = 4;
   private static final String SUFFIX = ".snapshot";
   private static final String COPY_SUFFIX = ".snapshot.copy";
 
   private final Disk disk;
   private final String directory;
+  private final FileRemover remover;
 
-  public ProducerSnapshots(Disk disk, String directory) {
-    this.disk = disk;
-    this.directory = directory;
+  /** The offsets of the snapshots, so that a long log does not list its directory for each one. */
+  private @Nullable NavigableSet<Long> ends;
+
+  public ProducerSnapshots(LogFiles files) {
+    this.disk = files.disk();
+    this.directory = files.directory();
+    this.remover = files.remover();
+  }
+
+  private NavigableSet<Long> ends() {
+    if (ends == null) {
+      ends =
+          disk.list(directory).stream()
+              .filter(ProducerSnapshots::isSnapshot)
+              .map(ProducerSnapshots::endOf)
+              .collect(Collectors.toCollection(TreeSet::new));
+    }
+    return ends;
+  }
+
+  private Stream<String> paths(long end) {
+    return Stream.of(name(end, SUFFIX), name(end, COPY_SUFFIX));
   }
 
   /** A table and the offset (exclusive) that it covers. */
@@ -34,24 +63,25 @@ public final class ProducerSnapshots {
    * Returns the latest snapshot whose offset is at most {@code end} and at least {@code minOffset}.
    */
   public Optional<Snapshot> newestUpTo(long end, long minOffset) {
-    return disk.list(directory).stream()
-        .filter(n -> isSnapshot(n) && endOf(n) <= end && endOf(n) >= minOffset)
-        .sorted(Comparator.comparingLong(ProducerSnapshots::endOf).reversed())
-        .map(this::read)
-        .flatMap(Optional::stream)
+    return ends().headSet(end, true).descendingSet().stream()
+        .takeWhile(it -> it >= minOffset)
+        .flatMap(it -> paths(it).flatMap(path -> read(it, path).stream()))
         .findFirst();
   }
 
-  private Optional<Snapshot> read(String name) {
-    try (DiskFile file = disk.open(directory + "/" + name)) {
+  private Optional<Snapshot> read(long end, String path) {
+    if (!disk.exists(path)) {
+      return Optional.empty();
+    }
+    try (DiskFile file = disk.open(path)) {
       ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
       file.read(0, bytes);
       var table = new ProducerTable();
       if (!table.decode(bytes.array())) {
         return Optional.empty();
       }
-      table.times().writtenBy(disk.modifiedMs(directory + "/" + name));
-      return Optional.of(new Snapshot(endOf(name), table));
+      table.times().writtenBy(disk.modifiedMs(path));
+      return Optional.of(new Snapshot(end, table));
     } catch (DiskException e) {
       if (e.unreadable().isEmpty()) {
         throw e;
@@ -61,18 +91,34 @@ public final class ProducerSnapshots {
   }
 
   /**
-   * Writes a snapshot without flushing it and deletes all but the most recent few, except those at
-   * {@code bases}.
+   * Writes a snapshot without flushing it, and deletes some that are no longer needed.
+   *
+   * @param committed the high watermark. A truncation starts from the last snapshot at or below it
+   * @param segmentOf returns the index of the segment that has an offset
    */
-  public void write(long end, byte[] encoded, Set<Long> bases) {
+  public void write(
+      long end, byte[] encoded, long firstBase, long committed, LongToIntFunction segmentOf) {
     writeOpen(end, encoded).close();
-    var names =
-        disk.list(directory).stream()
-            .filter(n -> n.endsWith(SUFFIX) && !bases.contains(endOf(n)))
-            .toList();
-    names.stream()
-        .limit(Math.max(0, names.size() - KEPT))
-        .forEach(n -> disk.delete(directory + "/" + n));
+    List<Long> later = new ArrayList<>();
+    int previous = -1;
+    for (long each : ends().tailSet(firstBase)) {
+      int segment = segmentOf.applyAsInt(each);
+      if (segment == previous) {
+        later.add(each);
+      }
+      previous = segment;
+    }
+    Long safe = ends().floor(committed);
+    later.stream()
+        .limit(Math.max(0, later.size() - KEPT))
+        .filter(it -> !it.equals(safe))
+        .limit(MAX_PRUNED_AT_ONCE)
+        .forEach(this::delete);
+  }
+
+  private void delete(long end) {
+    paths(end).forEach(remover::remove);
+    ends().remove(end);
   }
 
   /** Writes the snapshot at the base of a new segment, without a flush. */
@@ -81,14 +127,13 @@ public final class ProducerSnapshots {
   }
 
   public boolean isEmpty() {
-    return disk.list(directory).stream().noneMatch(ProducerSnapshots::isSnapshot);
+    return ends().isEmpty();
   }
 
   /** Deletes the snapshots from before the first segment. */
   public void deleteBefore(long base) {
-    disk.list(directory).stream()
-        .filter(n -> isSnapshot(n) && endOf(n) < base)
-        .forEach(n -> disk.delete(directory + "/" + n));
+    remover.removeLater(List.copyOf(ends().headSet(base)).stream().flatMap(this::paths));
+    ends().headSet(base).clear();
   }
 
   /** Writes a snapshot, and blocks until it is durable. */
@@ -123,6 +168,7 @@ public final class ProducerSnapshots {
 
   /** Overwrites the snapshot file. If the device rejects the write, the file is recreated. */
   private DiskFile writeOpen(long end, byte[] encoded) {
+    ends().add(end);
     return writeOpen(name(end, SUFFIX), encoded);
   }
 
@@ -152,13 +198,13 @@ public final class ProducerSnapshots {
   }
 
   private static boolean isSnapshot(String name) {
-    return name.endsWith(SUFFIX) || name.endsWith(COPY_SUFFIX);
+    return (name.endsWith(SUFFIX) || name.endsWith(COPY_SUFFIX)) && endOf(name) < Long.MAX_VALUE;
   }
 
   /** Deletes the snapshots past {@code end}; returns whether there were any. */
   public boolean deleteAfter(long end) {
-    var gone = disk.list(directory).stream().filter(n -> isSnapshot(n) && endOf(n) > end).toList();
-    gone.forEach(n -> disk.delete(directory + "/" + n));
+    List<Long> gone = List.copyOf(ends().tailSet(end, false));
+    gone.forEach(this::delete);
     return !gone.isEmpty();
   }
 

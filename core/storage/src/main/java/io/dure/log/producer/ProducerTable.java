@@ -39,6 +39,7 @@ public final class ProducerTable {
   private ProducerTracker tracker = ProducerTracker.NONE;
   private int trackedEntries;
   private int peakSize;
+  private long committed;
 
   /**
    * Whether the table comes from a snapshot with write times, which its own snapshots then keep.
@@ -414,6 +415,12 @@ public final class ProducerTable {
   /** Records that all offsets below {@code highWatermark} (exclusive) are committed. */
   public void committedTo(long highWatermark) {
     open.committedTo(highWatermark);
+    committed = highWatermark;
+  }
+
+  /** Returns the last argument of {@link #committedTo}, or 0. */
+  public long committed() {
+    return committed;
   }
 
   /**

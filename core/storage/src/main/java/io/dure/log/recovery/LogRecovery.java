@@ -6,6 +6,7 @@ import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.base.Identity;
 import io.dure.log.compaction.SegmentWriter;
+import io.dure.log.files.FileRemover;
 import io.dure.log.format.BatchCheck;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.EpochHistory;
@@ -16,6 +17,7 @@ import io.dure.log.producer.ProducerTable;
 import io.dure.log.segment.AbortedIndex;
 import io.dure.log.segment.DurableTruncation;
 import io.dure.log.segment.IndexVerification;
+import io.dure.log.segment.LogFiles;
 import io.dure.log.segment.RecoveryPoint;
 import io.dure.log.segment.Segment;
 import io.dure.log.settings.LogSettings;
@@ -24,6 +26,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Recovers a log from its directory after a clean or unclean shutdown. Data below the recovery
@@ -36,6 +43,7 @@ import java.util.OptionalInt;
 public final class LogRecovery {
   private static final int CHUNK_BYTES = 1 << 20;
 
+  private final LogFiles files;
   private final Disk disk;
   private final String directory;
   private final LogSettings settings;
@@ -56,17 +64,17 @@ public final class LogRecovery {
    * @param adoptedEpoch the latest epoch that the replica is known to have adopted, or -1
    */
   public LogRecovery(
-      Disk disk,
-      String directory,
+      LogFiles files,
       LogSettings settings,
       RecoveryPointFiles recoveryPointFiles,
       long minEnd,
       int adoptedEpoch) {
-    this.disk = disk;
-    this.directory = directory;
+    this.files = files;
+    this.disk = files.disk();
+    this.directory = files.directory();
     this.settings = settings;
     this.recoveryPointFiles = recoveryPointFiles;
-    this.snapshots = new ProducerSnapshots(disk, directory);
+    this.snapshots = new ProducerSnapshots(files);
     this.damageQuarantine = new DamageQuarantine(disk, directory);
     this.minEnd = minEnd;
     this.epochCheck = new EpochCheck(new EpochFile(disk, directory), adoptedEpoch);
@@ -85,6 +93,7 @@ public final class LogRecovery {
       List<Segment> leftovers,
       EpochHistory history,
       ProducerTable producers,
+      ProducerSnapshots snapshots,
       RecoveryPoint recoveryPoint) {}
 
   public Result run() {
@@ -94,7 +103,7 @@ public final class LogRecovery {
     }
     Optional<RecoveryPoint> known = recoveryPointFiles.load();
     finishSwaps(known.orElseGet(() -> initialRecoveryPoint(0)));
-    List<Long> bases = segmentBases();
+    SortedSet<Long> bases = segmentBases();
     RecoveryPoint recoveryPoint = selectRecoveryPoint(known, bases);
     // The log was reset, and the deletion of its old segments may not be durable yet.
     boolean removed = known.isPresent() && !bases.contains(recoveryPoint.last().base());
@@ -105,13 +114,13 @@ public final class LogRecovery {
     boolean gap = false;
     for (long base : later) {
       if (base == history.end() && !gap) {
-        segments.add(Segment.empty(disk, directory, base));
+        segments.add(Segment.empty(files, base));
         scan(segments.getLast());
       } else {
         if (damaged || known.isEmpty()) {
           damageQuarantine.file(Segment.name(base));
         }
-        Segment.empty(disk, directory, base).delete();
+        Segment.empty(files, base).delete();
         gap = true;
       }
     }
@@ -129,7 +138,7 @@ public final class LogRecovery {
    * a lower recovery point at the base of the first incomplete segment, so that all subsequent data
    * is scanned.
    */
-  private RecoveryPoint selectRecoveryPoint(Optional<RecoveryPoint> known, List<Long> bases) {
+  private RecoveryPoint selectRecoveryPoint(Optional<RecoveryPoint> known, SortedSet<Long> bases) {
     if (known.isEmpty()) {
       long first = bases.isEmpty() ? 0 : bases.getFirst();
       if (!recoveryPointFiles.areDamaged() && (first == 0 || minEnd == 0)) {
@@ -192,13 +201,13 @@ public final class LogRecovery {
   /** Initializes a new log. Its first append creates the segment file. */
   private Result startNew() {
     RecoveryPoint start = initialRecoveryPoint(0);
-    restore(start, List.of());
+    restore(start, new TreeSet<>());
     return result(start);
   }
 
   private Result result(RecoveryPoint recoveryPoint) {
     segments.forEach(Segment::closeFile);
-    return new Result(segments, leftovers, history, producers, recoveryPoint);
+    return new Result(segments, leftovers, history, producers, snapshots, recoveryPoint);
   }
 
   /**
@@ -213,7 +222,7 @@ public final class LogRecovery {
         int version = Integer.parseInt(parts[2]);
         if (recoveryPoint.segments().stream()
             .anyMatch(s -> s.base() == base && s.version() == version)) {
-          Segment.completeSwap(disk, directory + "/" + Segment.name(base), directory + "/" + name);
+          Segment.empty(files, base).swapIn(directory + "/" + name);
           continue;
         }
         if (recoveryPointFiles.areDamaged()) {
@@ -221,16 +230,18 @@ public final class LogRecovery {
         }
       }
       if (name.endsWith(SegmentWriter.SWAP) || name.endsWith(SegmentWriter.CLEANED)) {
-        disk.delete(directory + "/" + name);
+        files.remover().remove(directory + "/" + name);
+      } else if (name.endsWith(FileRemover.HIDDEN)) {
+        files.remover().removeLater(Stream.of(directory + "/" + name));
       }
     }
   }
 
-  private List<Long> segmentBases() {
+  private SortedSet<Long> segmentBases() {
     return disk.list(directory).stream()
         .filter(n -> n.endsWith(".log"))
         .map(n -> Long.valueOf(n.substring(0, n.length() - 4)))
-        .toList();
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** Returns the initial recovery point for a log that has not written one yet. */
@@ -253,7 +264,7 @@ public final class LogRecovery {
    * Loads the state that the recovery point describes. If records below it turn out to be corrupt,
    * the recovery point is lowered one segment at a time until the scan covers them.
    */
-  private RecoveryPoint restoreOrLower(RecoveryPoint known, List<Long> bases) {
+  private RecoveryPoint restoreOrLower(RecoveryPoint known, SortedSet<Long> bases) {
     try {
       restore(known, bases);
       if (hasMoreData(segments.getLast())) {
@@ -286,17 +297,19 @@ public final class LogRecovery {
     return false;
   }
 
-  private void restore(RecoveryPoint recoveryPoint, List<Long> bases) {
+  private void restore(RecoveryPoint recoveryPoint, SortedSet<Long> bases) {
     history = recoveryPoint.history();
     checkpointEnd = recoveryPoint.end();
     List<RecoveryPoint.Extent> flushed = recoveryPoint.segments();
+    var versions = new TreeMap<Long, Integer>();
+    flushed.forEach(it -> versions.put(it.base(), it.version()));
     for (long base : bases) {
       if (base < flushed.getFirst().base()) {
-        leftovers.add(Segment.empty(disk, directory, base));
-      } else if (base < recoveryPoint.last().base()
-          && flushed.stream().noneMatch(s -> s.base() == base)) {
-        if (isCompacted(base, flushed)) {
-          Segment.empty(disk, directory, base).delete();
+        leftovers.add(Segment.empty(files, base));
+      } else if (base < recoveryPoint.last().base() && !versions.containsKey(base)) {
+        if (versions.lowerEntry(base).getValue()
+            > 0) { // compaction has merged it into that segment
+          Segment.empty(files, base).delete();
           continue;
         }
         damageQuarantine.file(
@@ -305,10 +318,7 @@ public final class LogRecovery {
     }
     for (RecoveryPoint.Extent extent : flushed) {
       boolean last = Identity.same(extent, recoveryPoint.last());
-      Segment segment =
-          last
-              ? Segment.at(disk, directory, recoveryPoint)
-              : Segment.closed(disk, directory, extent);
+      Segment segment = last ? Segment.at(files, recoveryPoint) : Segment.closed(files, extent);
       segments.add(segment);
     }
     if (recoveryPoint.producers() > 0) {
@@ -317,15 +327,6 @@ public final class LogRecovery {
               segments,
               () -> new ProducerReplay(snapshots, segments, settings).until(recoveryPoint.end()));
     }
-  }
-
-  /** Returns whether compaction has merged the segment into the preceding segment. */
-  private static boolean isCompacted(long base, List<RecoveryPoint.Extent> segments) {
-    int version = 0;
-    for (RecoveryPoint.Extent segment : segments) {
-      version = segment.base() < base ? segment.version() : version;
-    }
-    return version > 0;
   }
 
   /** Reads the rest of a segment and truncates it at the first invalid batch. */

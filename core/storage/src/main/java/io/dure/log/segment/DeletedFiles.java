@@ -3,6 +3,7 @@ package io.dure.log.segment;
 import io.dure.base.DiskFile;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -50,9 +51,9 @@ public final class DeletedFiles {
   }
 
   /** Closes all files when the log is closed. */
-  public void closeAll() {
-    fresh.forEach(DiskFile::close);
-    held.forEach(each -> each.file().close());
+  public void closeAll(Consumer<DiskFile> close) {
+    fresh.forEach(close);
+    held.forEach(each -> close.accept(each.file()));
     fresh.clear();
     held.clear();
   }

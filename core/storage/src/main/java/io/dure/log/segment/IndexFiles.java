@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The offset, time and aborted transaction index files of a segment.
@@ -144,7 +145,7 @@ record IndexFiles(Disk disk, String stem) {
     return files;
   }
 
-  void delete() {
-    ALL.forEach(suffix -> disk.delete(stem + suffix));
+  Stream<String> paths() {
+    return ALL.stream().map(suffix -> stem + suffix);
   }
 }

@@ -1,6 +1,5 @@
 package io.dure.log.segment;
 
-import io.dure.base.Disk;
 import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.log.format.BatchFormat;
@@ -9,6 +8,7 @@ import io.dure.log.settings.LogSettings;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A log segment: a file of batches and its indexes. Only the last segment of a log grows. The file
@@ -35,8 +35,7 @@ public final class Segment {
     STALE
   }
 
-  private final Disk disk;
-  private final String directory;
+  private final LogFiles files;
   private final long base;
   private Optional<DiskFile> file = Optional.empty();
 
@@ -62,9 +61,8 @@ public final class Segment {
   private Optional<AbortedIndex> aborted = Optional.empty();
   private final ReadCheck readCheck;
 
-  private Segment(Disk disk, String directory, long base, int sizeBytes, IndexFiles.Trust trust) {
-    this.disk = disk;
-    this.directory = directory;
+  private Segment(LogFiles files, long base, int sizeBytes, IndexFiles.Trust trust) {
+    this.files = files;
     this.base = base;
     this.sizeBytes = sizeBytes;
     this.allocatedBytes = sizeBytes;
@@ -73,9 +71,8 @@ public final class Segment {
   }
 
   /** Creates a closed segment from its entry in a recovery point. */
-  public static Segment closed(Disk disk, String directory, RecoveryPoint.Extent extent) {
-    var segment =
-        new Segment(disk, directory, extent.base(), extent.sizeBytes(), IndexFiles.Trust.ALL);
+  public static Segment closed(LogFiles files, RecoveryPoint.Extent extent) {
+    var segment = new Segment(files, extent.base(), extent.sizeBytes(), IndexFiles.Trust.ALL);
     segment.abortedSum = extent.aborted();
     segment.version = extent.version();
     segment.isLargestKnown = false;
@@ -83,11 +80,10 @@ public final class Segment {
   }
 
   /** Creates the segment that contains the recovery point, sized up to the recovery point. */
-  public static Segment at(Disk disk, String directory, RecoveryPoint recoveryPoint) {
+  public static Segment at(LogFiles files, RecoveryPoint recoveryPoint) {
     var segment =
         new Segment(
-            disk,
-            directory,
+            files,
             recoveryPoint.last().base(),
             recoveryPoint.last().sizeBytes(),
             IndexFiles.Trust.exactly(recoveryPoint.indexEntries(), recoveryPoint.timeEntries()));
@@ -103,8 +99,8 @@ public final class Segment {
    * Creates an empty segment for a compaction to write. Its file has a temporary name until {@link
    * #swapIn}.
    */
-  public static Segment compacted(Disk disk, String directory, long base, int version) {
-    var segment = new Segment(disk, directory, base, 0, IndexFiles.Trust.EMPTY);
+  public Segment successor(int version) {
+    var segment = new Segment(files, base, 0, IndexFiles.Trust.EMPTY);
     segment.version = version;
     // The index files on disk belong to the segment that this one will replace.
     segment.indexes = Optional.of(Indexes.empty(base));
@@ -112,25 +108,25 @@ public final class Segment {
     return segment;
   }
 
-  /** Replaces the old segment's file with the compacted file, which stays open. */
-  public void swapIn(String from, DiskFile open) {
-    completeSwap(disk, path(LOG), from);
-    file = Optional.of(open);
+  /**
+   * Replaces the old segment's file with the compacted file. The old indexes are removed first, so
+   * that they are never mistaken for the new segment's.
+   */
+  public void swapIn(String from) {
+    indexFiles().paths().forEach(files.remover()::remove);
+    files.disk().flushDirectory(files.directory());
+    // The rename would free the blocks of a file that is not open.
+    Optional<DiskFile> replaced = files.disk().openExisting(path(LOG));
+    try {
+      files.disk().rename(from, path(LOG));
+    } finally {
+      replaced.ifPresent(files.remover()::close);
+    }
     allocatedBytes = sizeBytes;
   }
 
-  /**
-   * Deletes the old indexes before renaming the file, so that they are never mistaken for the new
-   * segment's indexes.
-   */
-  public static void completeSwap(Disk disk, String path, String from) {
-    new IndexFiles(disk, path.substring(0, path.length() - LOG.length())).delete();
-    disk.flushDirectory(path.substring(0, path.lastIndexOf('/')));
-    disk.rename(from, path);
-  }
-
-  public static Segment empty(Disk disk, String directory, long base) {
-    return new Segment(disk, directory, base, 0, IndexFiles.Trust.EMPTY);
+  public static Segment empty(LogFiles files, long base) {
+    return new Segment(files, base, 0, IndexFiles.Trust.EMPTY);
   }
 
   public static String name(long base) {
@@ -185,7 +181,7 @@ public final class Segment {
 
   public DiskFile file() {
     if (file.isEmpty()) {
-      file = Optional.of(disk.open(path(LOG)));
+      file = Optional.of(files.disk().open(path(LOG)));
     }
     used = true;
     return tail.isPresent() ? tail.get() : file.get();
@@ -522,8 +518,15 @@ public final class Segment {
   /** Deletes the files. An open file stays readable until it is closed. */
   public void delete() {
     endDirect();
-    disk.delete(path(LOG));
-    indexFiles().delete();
+    paths().forEach(files.remover()::remove);
+  }
+
+  /**
+   * Returns the names of all files. The records are last, because recovery finds leftovers by them.
+   * Callable from any thread.
+   */
+  public Stream<String> paths() {
+    return Stream.concat(indexFiles().paths(), Stream.of(path(LOG)));
   }
 
   /** Releases the open file, if any. The caller must close it. */
@@ -536,10 +539,10 @@ public final class Segment {
 
   /** Created on demand, because a broker may have thousands of idle segments. */
   private IndexFiles indexFiles() {
-    return new IndexFiles(disk, path(""));
+    return new IndexFiles(files.disk(), path(""));
   }
 
   private String path(String suffix) {
-    return directory + "/" + name(base, suffix);
+    return files.directory() + "/" + name(base, suffix);
   }
 }

@@ -11,6 +11,7 @@ import io.dure.durability.Evidence.Unflushed;
 import io.dure.log.AppendInfo;
 import io.dure.log.PartitionLog;
 import io.dure.log.producer.ProducerVerdict;
+import io.dure.log.segment.LogFiles;
 import io.dure.log.settings.LogSettings;
 import io.dure.log.settings.Retention;
 import io.dure.replication.ReplicaState;
@@ -91,7 +92,7 @@ class DamagedLogTest {
     disk.crashProcess();
     disk.delete(DIRECTORY + "/00000000000000000093.log");
 
-    log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT, 93, 2);
+    log = PartitionLog.open(LogFiles.standalone(disk, DIRECTORY), LogSettings.DEFAULT, 93, 2);
 
     assertThat(log.endOffset()).isEqualTo(93);
     assertThat(log.incompleteReason())
@@ -106,7 +107,9 @@ class DamagedLogTest {
     disk.crashProcess();
     disk.delete(DIRECTORY + "/00000000000000000093.log");
 
-    assertThat(PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT, 1, 1).incompleteReason())
+    assertThat(
+            PartitionLog.open(LogFiles.standalone(disk, DIRECTORY), LogSettings.DEFAULT, 1, 1)
+                .incompleteReason())
         .isEmpty();
   }
 
@@ -266,7 +269,8 @@ class DamagedLogTest {
     disk.crashProcess();
     disk.flipBit(FIRST, 12, 2);
 
-    PartitionLog log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT, 0, 1);
+    PartitionLog log =
+        PartitionLog.open(LogFiles.standalone(disk, DIRECTORY), LogSettings.DEFAULT, 0, 1);
 
     assertThat(log.endOffset()).isZero();
     assertThat(log.incompleteReason()).isPresent();
@@ -279,7 +283,8 @@ class DamagedLogTest {
     long second = BatchFormat.sizeBytes(LogFixture.batch(1, 600, 0), 0);
     disk.flipBit(FIRST, second + 15, 3); // epoch 1 becomes 9
 
-    PartitionLog log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT, 0, 1);
+    PartitionLog log =
+        PartitionLog.open(LogFiles.standalone(disk, DIRECTORY), LogSettings.DEFAULT, 0, 1);
 
     assertThat(log.history().position()).isEqualTo(new LogPosition(1, 1));
     assertThat(log.incompleteReason()).isPresent();
@@ -323,7 +328,7 @@ class DamagedLogTest {
     disk.delete(DIRECTORY + "/recovery-checkpoint-0");
     disk.delete(DIRECTORY + "/recovery-checkpoint-1");
 
-    log = PartitionLog.open(disk, DIRECTORY, SMALL, 6, -1);
+    log = PartitionLog.open(LogFiles.standalone(disk, DIRECTORY), SMALL, 6, -1);
 
     assertThat(log.startOffset()).isEqualTo(2);
     assertThat(log.endOffset()).isEqualTo(6);
@@ -480,7 +485,7 @@ class DamagedLogTest {
     String file = rng.pick(random.list(DIRECTORY));
     damage(random, DIRECTORY + "/" + file, rng);
 
-    log = PartitionLog.open(random, DIRECTORY, settings, 30, -1);
+    log = PartitionLog.open(LogFiles.standalone(random, DIRECTORY), settings, 30, -1);
 
     var evidence =
         new Evidence(

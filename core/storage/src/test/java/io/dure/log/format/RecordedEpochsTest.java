@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.DiskFile;
 import io.dure.base.Modified;
 import io.dure.log.PartitionLog;
+import io.dure.log.segment.LogFiles;
 import io.dure.log.settings.LogSettings;
 import io.dure.sim.Seeds;
 import io.dure.sim.SimDisk;
@@ -34,7 +35,8 @@ class RecordedEpochsTest {
   private static final int ADOPTED_EPOCH = 8;
 
   private SimDisk disk = new SimDisk(new SimRng(7));
-  private PartitionLog log = PartitionLog.open(disk, DIRECTORY, SETTINGS, 0, ADOPTED_EPOCH);
+  private PartitionLog log =
+      PartitionLog.open(LogFiles.standalone(disk, DIRECTORY), SETTINGS, 0, ADOPTED_EPOCH);
 
   private void append(int... epochs) {
     for (int epoch : epochs) {
@@ -53,7 +55,7 @@ class RecordedEpochsTest {
   }
 
   private void reopen() {
-    log = PartitionLog.open(disk, DIRECTORY, SETTINGS, 0, ADOPTED_EPOCH);
+    log = PartitionLog.open(LogFiles.standalone(disk, DIRECTORY), SETTINGS, 0, ADOPTED_EPOCH);
   }
 
   /** Simulates a power loss after the segment, but not the epoch file, has reached the disk. */
@@ -270,7 +272,9 @@ class RecordedEpochsTest {
     appendAndFlush(2);
     log.close();
 
-    log = PartitionLog.open(disk, DIRECTORY, LogSettings.DEFAULT, 0, ADOPTED_EPOCH);
+    log =
+        PartitionLog.open(
+            LogFiles.standalone(disk, DIRECTORY), LogSettings.DEFAULT, 0, ADOPTED_EPOCH);
     appendAndFlush(3);
     losePowerAfterSegmentFlush();
     reopen();
@@ -290,7 +294,7 @@ class RecordedEpochsTest {
             .with(LogSettings::segmentBytes, 1_000 + rng.below(3_000))
             .with(LogSettings::checkpointBytes, 1 + rng.below(5_000))
             .get();
-    log = PartitionLog.open(disk, DIRECTORY, settings, 0, ADOPTED_EPOCH);
+    log = PartitionLog.open(LogFiles.standalone(disk, DIRECTORY), settings, 0, ADOPTED_EPOCH);
     for (int step = 0; step < 300; step++) {
       EpochHistory history = log.history();
       switch (rng.below(12)) {
@@ -309,7 +313,7 @@ class RecordedEpochsTest {
             disk.crashProcess();
             kept = history.end();
           }
-          log = PartitionLog.open(disk, DIRECTORY, settings, 0, ADOPTED_EPOCH);
+          log = PartitionLog.open(LogFiles.standalone(disk, DIRECTORY), settings, 0, ADOPTED_EPOCH);
           assertThat(log.incompleteReason()).isEmpty();
           assertThat(log.endOffset()).isGreaterThanOrEqualTo(kept);
           assertThat(epochs(history))

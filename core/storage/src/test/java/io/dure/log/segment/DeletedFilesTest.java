@@ -45,7 +45,7 @@ class DeletedFilesTest {
     deleted.takeExpired(0, _ -> false).forEach(DiskFile::close);
     deleted.add(other);
 
-    deleted.closeAll();
+    deleted.closeAll(DiskFile::close);
 
     assertThatThrownBy(file::size).hasMessageContaining("closed");
     assertThatThrownBy(other::size).hasMessageContaining("closed");

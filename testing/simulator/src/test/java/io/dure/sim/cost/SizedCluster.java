@@ -13,6 +13,7 @@ import io.dure.config.StorageKeys;
 import io.dure.controller.api.Command;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchBuilder;
+import io.dure.log.segment.LogFiles;
 import io.dure.log.settings.LogSettings;
 import io.dure.metadata.ClusterImage;
 import io.dure.runtime.loop.Async;
@@ -145,7 +146,10 @@ final class SizedCluster {
       cluster.kill(node);
       try (var log =
           PartitionLog.open(
-              cluster.disk(node), PartitionDirectories.name(topic, 0), logSettings, 0, epoch)) {
+              LogFiles.standalone(cluster.disk(node), PartitionDirectories.name(topic, 0)),
+              logSettings,
+              0,
+              epoch)) {
         writer.accept(log, epoch);
       }
     }
