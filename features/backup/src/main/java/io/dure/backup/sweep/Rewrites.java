@@ -42,6 +42,7 @@ final class Rewrites {
   private final BackupServices services;
   private final Downloads downloads;
   private final Function<Gap, Async<?>> onGap;
+  private final RewriteBudget budget;
   private final Map<Keys.ChunkKey, Waiting> straddlers = new HashMap<>();
   private final Set<Keys.ChunkKey> seenInSweep = new HashSet<>();
 
@@ -49,6 +50,11 @@ final class Rewrites {
     this.services = services;
     this.downloads = downloads;
     this.onGap = onGap;
+    this.budget = new RewriteBudget(services::nowMs);
+  }
+
+  RewriteBudget budget() {
+    return budget;
   }
 
   /** Forgets the chunks that a complete sweep has not found to have deleted records. */
@@ -62,23 +68,27 @@ final class Rewrites {
         id, run.last(), run.named(), () -> store(id, run.from(), run.last(), MergeRules.MAX_BYTES));
   }
 
-  /** Stores a chunk without its deleted records, once it has had them for some time. */
-  Async<?> trim(PartitionId id, SweepRules.Straddler straddler) {
+  /**
+   * Notes that a chunk has deleted records. Once it has had them for some time, returns the step
+   * that stores it without them.
+   */
+  Optional<Async<?>> trim(PartitionId id, SweepRules.Straddler straddler) {
     Chunk chunk = straddler.chunk();
     var key = new Keys.ChunkKey(id, chunk);
     seenInSweep.add(key);
     Waiting waiting = straddlers.computeIfAbsent(key, _ -> new Waiting(services.nowMs(), -1));
     if (services.nowMs() - waiting.sinceMs() < services.retentionMs() / TRIMS_PER_RETENTION
         || waiting.triedFrom() == straddler.from()) {
-      return Async.DONE;
+      return Optional.empty();
     }
-    return store(id, straddler.from(), chunk, chunk.sizeBytes())
-        .accept(isWhole ->
-            straddlers.put(
-                key,
-                isWhole
-                    ? new Waiting(waiting.sinceMs(), straddler.from())
-                    : new Waiting(services.nowMs(), -1)));
+    return Optional.of(
+        store(id, straddler.from(), chunk, chunk.sizeBytes())
+            .accept(isWhole ->
+                straddlers.put(
+                    key,
+                    isWhole
+                        ? new Waiting(waiting.sinceMs(), straddler.from())
+                        : new Waiting(services.nowMs(), -1))));
   }
 
   /** Deletes the replaced chunks if their replacement is intact, and otherwise stores it again. */

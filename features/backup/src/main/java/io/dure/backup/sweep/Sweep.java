@@ -42,8 +42,10 @@ import java.util.stream.Stream;
  * each series. Confined to the home event loop.
  */
 final class Sweep {
-  /** Rewrites end after this time, so that they delay neither the check nor a purge for long. */
-  private static final long REWRITE_MS = 120_000;
+  /** A long listing would rarely finish if each failed request restarted it. */
+  private static final int PAGE_ATTEMPTS = 3;
+
+  private static final long RETRY_MS = 1_000;
 
   /**
    * The restore points that a sweep uses.
@@ -66,7 +68,6 @@ final class Sweep {
   /** The metadata from before the listing, whose chunks must therefore be in it. */
   private final ClusterImage image;
 
-  private final long rewriteUntilMs;
   private final Map<PartitionId, BackupFloor> currentLoans;
   private final Map<PartitionId, BackupFloor> pointLoans = new HashMap<>();
   private final Set<SeriesId> listed = new HashSet<>();
@@ -89,7 +90,7 @@ final class Sweep {
     this.damage = damage;
     this.isOpen = isOpen;
     this.image = services.image();
-    this.rewriteUntilMs = services.nowMs() + REWRITE_MS;
+
     this.currentLoans = Loan.floorsOf(image.backup().remote().values());
     points.loans().forEach(it -> pointLoans.put(it.lender(), it.floor()));
   }
@@ -110,6 +111,7 @@ final class Sweep {
 
   /** Fails only if the check is incomplete. The deletions record their own failures. */
   Async<Unit> run() {
+    rewrites.budget().beginSweep();
     return forEach(
             Keys.LOGS,
             part -> check(part).then(_ -> deleteUnneeded(part)).then(kept -> rewrite(part, kept)))
@@ -117,17 +119,26 @@ final class Sweep {
   }
 
   private Async<Unit> forEach(String prefix, Function<Part, Async<?>> step) {
-    Bucket bucket = services.own();
+
     return SeriesListing.forEach(
         after -> {
           if (!isOpen.getAsBoolean()) {
             throw BackupException.retriable("The controller has changed.");
           }
           pages++;
-          return services.work(
-              Workers.Lane.CONTROL, () -> bucket.list(prefix, after, BucketReader.PAGE));
+          return list(prefix, after, after.isEmpty() ? 1 : PAGE_ATTEMPTS);
         },
         step);
+  }
+
+  private Async<List<BucketReader.Entry>> list(String prefix, String after, int attempts) {
+    Bucket bucket = services.own();
+    return services
+        .work(Workers.Lane.CONTROL, () -> bucket.list(prefix, after, BucketReader.PAGE))
+        .recover(e ->
+            attempts == 1
+                ? Async.failure(e)
+                : services.pause(RETRY_MS).then(_ -> list(prefix, after, attempts - 1)));
   }
 
   private SweepRules.Needs needsOf(PartitionId id) {
@@ -163,20 +174,28 @@ final class Sweep {
     if (FeatureLevel.RELEASE_0_3.isReached(image)) {
       SweepRules.Needs needs = needsOf(id);
       List<Chunk> deleted = SweepRules.belowStart(needs, chunks);
-      steps.add(() -> deletions.all(deleted.stream().map(it -> Keys.ofChunk(id, it)).toList()));
+      if (!deleted.isEmpty()) {
+        steps.add(() -> deletions.all(deleted.stream().map(it -> Keys.ofChunk(id, it)).toList()));
+      }
       SweepRules.replacements(needs, chunks)
           .forEach(it -> steps.add(() -> rewrites.replace(id, it, deletions)));
-      SweepRules.straddlers(needs, chunks).forEach(it -> steps.add(() -> rewrites.trim(id, it)));
+      SweepRules.straddlers(needs, chunks)
+          .forEach(it -> rewrites.trim(id, it).ifPresent(step -> steps.add(() -> step)));
     }
     MergeRules.runs(spansIn(part, points.checked().subList(0, 1)), chunks)
         .forEach(it -> steps.add(() -> rewrites.merge(id, it)));
-    return Async.each(
-        steps,
-        1,
-        step ->
-            services.nowMs() < rewriteUntilMs && deletions.areAllowed()
-                ? step.get().map(_ -> Unit.UNIT).orElse(Unit.UNIT, deletions.failures()::add)
-                : Async.DONE);
+    return rewrites
+        .budget()
+        .run(
+            Keys.before(id, part.series(), part.end()),
+            steps.stream().map(this::ifAllowed).toList());
+  }
+
+  private Async<Unit> ifAllowed(Supplier<Async<?>> step) {
+    return Async.defer(() ->
+        deletions.areAllowed()
+            ? step.get().map(_ -> Unit.UNIT).orElse(Unit.UNIT, deletions.failures()::add)
+            : Async.DONE);
   }
 
   /**
@@ -209,6 +228,7 @@ final class Sweep {
         part.partition(),
         spans.stream()
             .map(it -> it.within(part.from(), part.end()))
+            .filter(it -> it.from() < it.end())
             .flatMap(it -> SweepRules.missing(it, part.complete()).stream()));
   }
 
