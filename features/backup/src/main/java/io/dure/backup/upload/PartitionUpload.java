@@ -40,7 +40,7 @@ final class PartitionUpload {
   /** The high watermark at which less than a chunk was last found to be pending. */
   private long measuredEnd = -1;
 
-  private record Position(int epoch, long logStart) {}
+  private record Position(int epoch, long logStart, long logEnd) {}
 
   PartitionUpload(BackupServices services, PartitionId id, RateLimit tieredRate) {
     this.tieredRate = tieredRate;
@@ -172,12 +172,13 @@ final class PartitionUpload {
                 new Position(
                     log.epoch(),
                     Math.max(
-                        0, view.apply(log).batchStart() - (log.remoteRange().end() > 0 ? 1 : 0))))
+                        0, view.apply(log).batchStart() - (log.remoteRange().end() > 0 ? 1 : 0)),
+                    log.highWatermark()))
         .then(at -> {
           uploaded = uploaded.filter(it -> it.leaderEpoch() == at.epoch());
           Bucket bucket = services.own();
           Supplier<UploadedEnd> find =
-              () -> UploadedEnd.find(bucket, id, at.epoch(), at.logStart());
+              () -> UploadedEnd.find(bucket, id, at.epoch(), at.logStart(), at.logEnd());
           return uploaded.map(Async::of).orElse(services.work(Lane.UPLOAD, find));
         })
         .map(found -> {

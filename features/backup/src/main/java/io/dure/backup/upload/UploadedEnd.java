@@ -22,21 +22,45 @@ import java.util.stream.Stream;
 record UploadedEnd(int leaderEpoch, ChunkSeries highest, Optional<Tip> tip) {
   record Tip(Chunk chunk, ChunkFooter.SeriesState state) {}
 
-  /** Finds the last chunk of the newest series, unless it ends at or before {@code logStart}. */
-  static UploadedEnd find(BucketReader bucket, PartitionId id, int leaderEpoch, long logStart) {
+  /**
+   * Finds the last chunk of the newest series, unless it ends at or before {@code logStart}. A long
+   * series is bisected.
+   *
+   * @param logEnd only guides the search
+   */
+  static UploadedEnd find(
+      BucketReader bucket, PartitionId id, int leaderEpoch, long logStart, long logEnd) {
     Optional<ChunkSeries> newest =
         chunks(bucket.list(Keys.ofPartition(id), "", 1)).map(Chunk::series).findFirst();
     if (newest.isEmpty()) {
       return new UploadedEnd(leaderEpoch, ChunkSeries.NONE, Optional.empty());
     }
+    Optional<Chunk> last = lastIn(bucket, id, newest.get(), logStart, logEnd);
+    return new UploadedEnd(leaderEpoch, newest.get(), last.flatMap(it -> tipAt(bucket, id, it)));
+  }
+
+  private static Optional<Chunk> lastIn(
+      BucketReader bucket, PartitionId id, ChunkSeries series, long logStart, long logEnd) {
     Optional<Chunk> last = Optional.empty();
-    for (String after = Keys.before(id, newest.get(), logStart); ; ) {
+    String after = Keys.before(id, series, logStart);
+    long high = logEnd;
+    while (true) {
+      long low = last.map(Chunk::end).orElse(high);
+      long middle = low + (high - low) / 2;
+      boolean skips =
+          high - low >= BucketReader.PAGE && Keys.before(id, series, middle).compareTo(after) > 0;
       List<BucketReader.Entry> page =
-          bucket.list(Keys.ofSeries(id, newest.get()), after, BucketReader.PAGE);
+          bucket.list(
+              Keys.ofSeries(id, series),
+              skips ? Keys.before(id, series, middle) : after,
+              BucketReader.PAGE);
+      if (skips && chunks(page).findAny().isEmpty()) {
+        high = middle;
+        continue;
+      }
       last = Stream.concat(last.stream(), chunks(page)).reduce((_, later) -> later);
       if (page.size() < BucketReader.PAGE) {
-        return new UploadedEnd(
-            leaderEpoch, newest.get(), last.flatMap(it -> tipAt(bucket, id, it)));
+        return last;
       }
       after = page.getLast().key();
     }
