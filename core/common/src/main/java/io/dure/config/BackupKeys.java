@@ -44,7 +44,7 @@ public final class BackupKeys {
 
   public static final Setting<Integer> REQUEST_TIMEOUT_MS =
       KEYS.node("backup.request.timeout.ms", int32(100, 3_600_000).in("ms"), 60_000)
-          .text("The time limit of one request to the backup's store.");
+          .text("The time for which a request to the backup's store may make no progress.");
 
   public static final Setting<String> S3_ENDPOINT =
       KEYS.node(

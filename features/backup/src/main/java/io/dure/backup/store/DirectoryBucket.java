@@ -18,9 +18,10 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -56,9 +57,15 @@ record DirectoryBucket(String directory) implements Bucket {
         // Removes what a crash has left behind, by the clock of the file system.
         long oldestMs = Files.getLastModifiedTime(temporary).toMillis() - ABANDONED_MS;
         incomplete.toFile().listFiles(it -> it.lastModified() < oldestMs && it.delete());
-        content.writeTo(file, () -> file.force(false));
+        content.writeTo(
+            file,
+            () -> {
+              file.force(false);
+              Progress.report();
+            });
         file.force(false);
         move(temporary, root, root.resolve(key));
+        Progress.report();
       } finally {
         Files.deleteIfExists(temporary);
       }
@@ -150,6 +157,7 @@ record DirectoryBucket(String directory) implements Bucket {
         throw BackupException.damaged(urlOf(key), "it has only " + file.size() + " bytes");
       }
     }
+    Progress.report();
     return bytes.flip();
   }
 
@@ -171,37 +179,63 @@ record DirectoryBucket(String directory) implements Bucket {
   }
 
   private void list(String prefix, String after, int limit, List<Entry> found) throws IOException {
-    for (String key : children(prefix)) {
-      if (found.size() == limit) {
-        return;
-      }
-      if (key.compareTo(after) > 0 || after.startsWith(key + "/")) {
-        try {
-          var attributes = Files.readAttributes(Path.of(directory, key), BasicFileAttributes.class);
-          if (attributes.isDirectory()) {
-            list(key + "/", after, limit, found);
-          } else if (key.compareTo(after) > 0) {
-            found.add(new Entry(key, attributes.size()));
-          }
-        } catch (NoSuchFileException _) {
-          // It has just been deleted.
+    // Directories may be empty, and files may disappear, so one pass is not always enough.
+    for (String passed = ""; found.size() < limit; ) {
+      NavigableSet<String> children = children(prefix, after, passed);
+      Progress.report();
+      for (String child : children) {
+        if (found.size() < limit) {
+          add(child.substring(0, child.length() - 1), after, limit, found);
         }
       }
+      if (children.size() < PAGE) {
+        return;
+      }
+      passed = children.getLast();
     }
   }
 
-  /** Sorts the names as if all were directories, so that {@code 1/} precedes {@code 10/}. */
-  private List<String> children(String prefix) throws IOException {
+  private void add(String key, String after, int limit, List<Entry> found) throws IOException {
+    try {
+      var attributes = Files.readAttributes(Path.of(directory, key), BasicFileAttributes.class);
+      if (attributes.isDirectory()) {
+        list(key + "/", after, limit, found);
+      } else if (key.compareTo(after) > 0) {
+        found.add(new Entry(key, attributes.size()));
+      }
+    } catch (NoSuchFileException _) {
+      // It has just been deleted.
+    }
+  }
+
+  /**
+   * Returns a page of the entries that follow {@code passed}, and may have keys beyond {@code
+   * after}. Each ends with a slash, so that {@code 1/} precedes {@code 10/}. Only this page is kept
+   * in memory.
+   */
+  private NavigableSet<String> children(String prefix, String after, String passed)
+      throws IOException {
+    NavigableSet<String> first = new TreeSet<>();
     try (Stream<Path> files = Files.list(Path.of(directory, prefix))) {
-      return files
+      files
           .map(it -> String.valueOf(it.getFileName()))
           .filter(name -> !name.startsWith(".") && !name.equals("lost+found"))
-          .sorted(Comparator.comparing(name -> name + "/"))
           .map(name -> prefix + name)
-          .toList();
-    } catch (NoSuchFileException e) {
-      return List.of();
+          .filter(key -> key.compareTo(after) > 0 || after.startsWith(key + "/"))
+          .map(key -> key + "/")
+          .filter(it ->
+              it.compareTo(passed) > 0
+                  && (first.size() < PAGE || it.compareTo(first.getLast()) < 0))
+          .forEach(it -> {
+            first.add(it);
+            if (first.size() > PAGE) {
+              first.removeLast();
+            }
+          });
+    } catch (NoSuchFileException _) {
+      // A prefix without objects has no directory.
     }
+    return first;
   }
 
   @Override
@@ -210,6 +244,7 @@ record DirectoryBucket(String directory) implements Bucket {
       if (!Files.deleteIfExists(Path.of(directory, key)) && Files.notExists(Path.of(directory))) {
         throw BackupException.disappeared(urlOf(""));
       }
+      Progress.report();
       for (Path it = Path.of(key).getParent(); it != null; it = it.getParent()) {
         Path parent = Path.of(directory).resolve(it);
         if (Files.isSymbolicLink(parent) || !parent.toFile().delete()) {

@@ -69,30 +69,36 @@ record S3Bucket(Stores stores, String name, String root) implements Bucket {
   public List<Entry> list(String prefix, String after, int limit) {
     var request = ListObjectsV2Request.builder().bucket(name).prefix(root + prefix).maxKeys(limit);
     request.startAfter(after.compareTo(prefix) > 0 ? root + after : null);
-    return send(
-        Operation.LIST,
-        prefix,
-        s3 ->
-            s3.listObjectsV2Paginator(request.build()).contents().stream()
-                .filter(it -> it.key().startsWith(root + prefix) && !it.key().endsWith("/"))
-                .limit(limit)
-                .map(it -> new Entry(it.key().substring(root.length()), it.size()))
-                .toList());
+    S3Call call = begin(Operation.LIST, prefix);
+    return stores
+        .s3()
+        .send(
+            call,
+            s3 ->
+                s3.listObjectsV2Paginator(request.build()).stream()
+                    .flatMap(page -> {
+                      call.onProgress();
+                      return page.contents().stream();
+                    })
+                    .filter(it -> it.key().startsWith(root + prefix) && !it.key().endsWith("/"))
+                    .limit(limit)
+                    .map(it -> new Entry(it.key().substring(root.length()), it.size()))
+                    .toList());
   }
 
   @Override
   public void delete(String key) {
     try {
-      send(Operation.DELETE, key, s3 -> s3.deleteObject(it -> it.bucket(name).key(root + key)));
+      stores
+          .s3()
+          .send(
+              begin(Operation.DELETE, key),
+              s3 -> s3.deleteObject(it -> it.bucket(name).key(root + key)));
     } catch (BackupException e) {
       if (!e.isDamage()) { // some stores report that the object is missing
         throw e;
       }
     }
-  }
-
-  private <T> T send(Operation operation, String key, S3Requests.Request<T> request) {
-    return stores.s3().send(begin(operation, key), request);
   }
 
   private S3Call begin(Operation operation, String key) {

@@ -1,15 +1,16 @@
 package io.dure.backup.store;
 
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One operation on an S3 bucket. All its requests and their retries share a deadline.
- *
- * @param url the object or prefix
- * @param startNs the {@link System#nanoTime} at which the timeout began
+ * One operation on an S3 bucket. Its requests and their retries share a deadline, which progress
+ * postpones. Thread-safe.
  */
-record S3Call(Operation operation, String url, long startNs, int timeoutMs) {
+final class S3Call {
   enum Operation {
     LIST,
     READ,
@@ -17,13 +18,53 @@ record S3Call(Operation operation, String url, long startNs, int timeoutMs) {
     DELETE
   }
 
+  private final Operation operation;
+  private final String url;
+  private final int timeoutMs;
+  private final Runnable listener = Progress.listener();
+  private volatile long progressNs = System.nanoTime();
+
+  /**
+   * @param url the object or prefix
+   */
+  S3Call(Operation operation, String url, int timeoutMs) {
+    this.operation = operation;
+    this.url = url;
+    this.timeoutMs = timeoutMs;
+  }
+
+  Operation operation() {
+    return operation;
+  }
+
+  String url() {
+    return url;
+  }
+
+  void onProgress() {
+    progressNs = System.nanoTime();
+    listener.run();
+  }
+
+  /** Returns a stream whose reads count as progress. */
+  InputStream observing(InputStream bytes) {
+    return new FilterInputStream(bytes) {
+      @Override
+      public int read(byte[] target, int offset, int length) throws IOException {
+        int count = super.read(target, offset, length);
+        onProgress();
+        return count;
+      }
+    };
+  }
+
   long remainingNs() {
-    return TimeUnit.MILLISECONDS.toNanos(timeoutMs) - (System.nanoTime() - startNs);
+    return TimeUnit.MILLISECONDS.toNanos(timeoutMs) - (System.nanoTime() - progressNs);
   }
 
   BackupException timedOut() {
     return retriable(
-        "the request did not complete within "
+        "the request made no progress within "
             + timeoutMs
             + " ms. Check the store and the network, or raise backup.request.timeout.ms.");
   }

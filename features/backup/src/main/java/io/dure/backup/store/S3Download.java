@@ -17,13 +17,17 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
  * timeout, which may be after the deadline.
  */
 final class S3Download implements AutoCloseable {
+  /** The limit of the consecutive responses that are cut before {@link #USEFUL_BYTES}. */
   private static final int MAX_RESPONSES = 4;
+
+  private static final int USEFUL_BYTES = 256 << 10;
 
   private final S3Requests requests;
   private final S3Call call;
   private final GetObjectRequest.Builder object;
   private final long end;
   private long position;
+  private long requestedPosition;
   private int responses;
   private ResponseInputStream<GetObjectResponse> body;
 
@@ -44,6 +48,7 @@ final class S3Download implements AutoCloseable {
 
   private ResponseInputStream<GetObjectResponse> requestRest() {
     responses++;
+    requestedPosition = position;
     var request = object.range("bytes=" + position + "-" + Math.max(position, end - 1)).build();
     ResponseInputStream<GetObjectResponse> rest =
         requests.send(
@@ -64,9 +69,7 @@ final class S3Download implements AutoCloseable {
   /** Reads the next {@code count} bytes to the start of {@code target}. */
   void read(byte[] target, int count) {
     for (int done = 0; done < count; ) {
-      if (call.remainingNs() <= 0) {
-        throw call.timedOut();
-      }
+
       try {
         int received = body.read(target, done, count - done);
         if (received < 0) {
@@ -74,8 +77,11 @@ final class S3Download implements AutoCloseable {
         }
         done += received;
         position += received;
+        call.onProgress();
       } catch (IOException | SdkException e) {
-        if (responses == MAX_RESPONSES) {
+        if (position - requestedPosition >= USEFUL_BYTES) {
+          responses = 0;
+        } else if (responses == MAX_RESPONSES) {
           throw call.retriable("the response is incomplete. Check the store and the network.");
         }
         body.abort();

@@ -79,7 +79,7 @@ final class S3Requests {
   }
 
   S3Call begin(S3Call.Operation operation, String url) {
-    return new S3Call(operation, url, System.nanoTime(), timeoutMs);
+    return new S3Call(operation, url, timeoutMs);
   }
 
   /**
@@ -93,12 +93,27 @@ final class S3Requests {
     var task = new FutureTask<T>(() -> request.sendWith(client));
     Thread.startVirtualThread(task);
     try {
-      return task.get(call.remainingNs(), TimeUnit.NANOSECONDS);
+      T response = await(call, task);
+      call.onProgress();
+      return response;
     } catch (TimeoutException | InterruptedException e) {
       task.cancel(true);
       throw call.timedOut();
     } catch (ExecutionException e) {
       throw failures.explain(call, e);
+    }
+  }
+
+  private static <T> T await(S3Call call, FutureTask<T> task)
+      throws TimeoutException, InterruptedException, ExecutionException {
+    while (true) {
+      try {
+        return task.get(call.remainingNs(), TimeUnit.NANOSECONDS);
+      } catch (TimeoutException e) {
+        if (call.remainingNs() <= 0) {
+          throw e;
+        }
+      }
     }
   }
 }

@@ -61,7 +61,7 @@ record S3Upload(S3Requests requests, S3Call call, String bucket, String key, Con
         size <= SMALL_BYTES
             ? ContentStreamProvider.fromByteArrayUnsafe(
                 ContentStream.of(content).readNBytes((int) size))
-            : () -> ContentStream.of(content);
+            : () -> call.observing(ContentStream.of(content));
     return s3.putObject(
         request.contentMD5(Md5Utils.md5AsBase64(bytes.newStream())).build(),
         RequestBody.fromContentProvider(bytes, size, "binary/octet-stream"));
@@ -73,7 +73,7 @@ record S3Upload(S3Requests requests, S3Call call, String bucket, String key, Con
     ResponseTransformer<GetObjectResponse, Boolean> comparison =
         (response, body) ->
             Objects.equals(response.contentLength(), content.sizeBytes())
-                && Md5Utils.md5AsBase64(body)
+                && Md5Utils.md5AsBase64(call.observing(body))
                     .equals(Md5Utils.md5AsBase64(ContentStream.of(content)));
     try {
       return requests.send(call, s3 -> s3.getObject(request, comparison));

@@ -127,4 +127,15 @@ class DirectoryBucketTest extends BucketContract {
     assertThat(failureOf(() -> withoutCreating("cluster").delete("points/1")))
         .hasMessageContaining("has disappeared");
   }
+
+  @Test
+  void listingPassesMoreThanAPageOfOneDirectory(@TempDir Path root) throws IOException {
+    for (int i = 1_000; i < 2_005; i++) {
+      Files.createDirectory(root.resolve("empty" + i));
+    }
+    Files.createFile(root.resolve("object"));
+
+    assertThat(new DirectoryBucket(root + "/").list("", "", 1))
+        .containsExactly(new BucketReader.Entry("object", 0));
+  }
 }

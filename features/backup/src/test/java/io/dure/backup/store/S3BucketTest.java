@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -96,14 +97,32 @@ class S3BucketTest extends BucketContract {
   }
 
   @Test
-  void slowDownloadEndsAtItsDeadline() {
-    bucket.put("a", Content.of(randomBytes(LARGE_BYTES)));
-    model.setBytesPerSecond(4 << 20);
-    Bucket hurried = ModelStore.open(model, "backup.request.timeout.ms=500");
+  void transfersThatMakeProgressOutlastTheTimeout() {
+    ByteBuffer bytes = randomBytes(48 << 20);
+    bucket.put("loads-the-client", text("x"));
+    model.setBytesPerSecond(20 << 20);
+    Bucket hurried = ModelStore.open(model, "backup.request.timeout.ms=2000");
+    var reports = new AtomicLong();
 
-    assertThat(failureOf(() -> hurried.get("a", 0, LARGE_BYTES)))
-        .hasMessageContaining("within 500 ms")
-        .matches(it -> !it.isPermanent());
+    Progress.observe(
+        reports::incrementAndGet,
+        () -> {
+          hurried.put("a", Content.of(bytes));
+          return true;
+        });
+    assertThat(reports.getAndSet(0)).isGreaterThan(48);
+    assertThat(Progress.observe(reports::incrementAndGet, () -> hurried.get("a", 0, 48 << 20)))
+        .isEqualTo(bytes);
+    assertThat(reports.get()).isGreaterThan(48);
+  }
+
+  @Test
+  void downloadContinuesForAsLongAsItsResponsesHaveData() {
+    ByteBuffer bytes = randomBytes(LARGE_BYTES);
+    bucket.put("a", Content.of(bytes));
+    model.cutDownloads(6);
+
+    assertThat(bucket.get("a", 0, LARGE_BYTES)).isEqualTo(bytes);
   }
 
   @Test
