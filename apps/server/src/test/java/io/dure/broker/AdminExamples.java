@@ -231,7 +231,8 @@ final class AdminExamples {
                 new BackupAdminRequest.FindRestoreGaps(
                     POINT,
                     RestoreOptions.CLUSTER,
-                    BackupAdminRequest.FindRestoreGaps.Position.START)),
+                    BackupAdminRequest.FindRestoreGaps.Position.START,
+                    false)),
             alter),
         of(AdminExamples::acceptRestoreGaps, alter),
         of(AdminExamples::listRestoringTopics, onCopy(DESCRIBE)).hiding("copy"),

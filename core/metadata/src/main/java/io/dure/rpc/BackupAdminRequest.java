@@ -122,9 +122,15 @@ public sealed interface BackupAdminRequest<R> extends AdminRequest<R> {
     public record Response() {}
   }
 
-  /** Checks the next keys of the objects that a restore needs. */
+  /**
+   * Checks the next keys of the objects that a restore needs.
+   *
+   * @param isQuick whether only the first keys and the known damage are checked in each span that
+   *     the restore borrows. Release 0.3.0 checks all
+   */
   @Id(185)
-  record FindRestoreGaps(PointRef point, RestoreOptions options, Position position)
+  record FindRestoreGaps(
+      PointRef point, RestoreOptions options, Position position, @Tag(0) boolean isQuick)
       implements BackupAdminRequest<FindRestoreGaps.Response> {
     /**
      * How far a search has come. It numbers the partitions of all selected topics consecutively.

@@ -156,7 +156,7 @@ final class BackupRestoreCommand extends BackupClient {
     plan.changes().forEach(it -> show("plan", it));
     plannedNotices = plan.notices();
     plannedNotices.forEach(it -> show("notice", it));
-    gaps.search(point, applied);
+    gaps.search(point, applied, !dryRun && !acceptGaps);
     gaps.show();
     Optional<String> obstacle = gaps.obstacle(acceptGaps);
     if (dryRun || obstacle.isPresent()) {
@@ -208,7 +208,7 @@ final class BackupRestoreCommand extends BackupClient {
 
   private void resume(Restore running) throws Exception {
     if (acceptGaps) {
-      gaps.search(running.from(), running.options());
+      gaps.search(running.from(), running.options(), false);
       gaps.addUnaccepted(running);
       gaps.show();
       gaps.accept(running.id());

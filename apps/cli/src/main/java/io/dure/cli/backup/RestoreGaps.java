@@ -55,12 +55,12 @@ final class RestoreGaps {
     this.client = client;
   }
 
-  /** Has a broker check the keys of the objects. */
-  void search(PointRef point, RestoreOptions options) throws Exception {
+  /** Has a broker check the keys of the objects; see {@link FindRestoreGaps#isQuick}. */
+  void search(PointRef point, RestoreOptions options, boolean isQuick) throws Exception {
     try (var progress = new ProgressLines(client.messages(), "no changes were made")) {
       var position = FindRestoreGaps.Position.START;
       while (causes.size() <= RestoreGap.MAX_ACCEPTED) {
-        var request = new FindRestoreGaps(point, options, position);
+        var request = new FindRestoreGaps(point, options, position, isQuick);
         var step = client.await(progress, () -> Optional.of(client.send(request)));
         step.gaps().forEach(it -> causes.put(it.gap(), it.cause()));
         notices.addAll(step.notices());

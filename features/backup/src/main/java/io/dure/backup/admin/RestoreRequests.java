@@ -217,7 +217,7 @@ record RestoreRequests(BackupServices services, Downloads downloads) {
             () -> {
               OpenedPoint opened = OpenedPoint.open(services, ref);
               RestorePlan plan = RestorePlan.of(services, image, opened, id, options);
-              return new GapSearch(services, downloads, plan);
+              return new GapSearch(services, downloads, plan, request.isQuick());
             })
         .then(search -> search.step(request.position()));
   }

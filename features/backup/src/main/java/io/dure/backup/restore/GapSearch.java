@@ -18,13 +18,17 @@ import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Async.Unit;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * One step of the search for the gaps that a restore would find. It lists keys, and reads only the
@@ -36,6 +40,8 @@ public final class GapSearch {
 
   private static final int CONCURRENT_PARTITIONS = 32;
   private static final int GAPS_PER_STEP = 500;
+  private static final String UNCHECKED =
+      "Only the first objects of long tiered histories have been checked. The others are checked in the background; see backup status. --dry-run checks all of them.";
 
   private final BackupServices services;
   private final Downloads downloads;
@@ -44,11 +50,21 @@ public final class GapSearch {
   private final Map<PartitionId, List<Gap>> markers;
   private final List<RestoreGap.Found> found = new ArrayList<>();
   private final Map<Integer, Long> unfinished = new TreeMap<>();
+
+  /** The partitions whose remote spans are checked only at their start and at markers. */
+  private final Set<PartitionId> sampled = new HashSet<>();
+
+  private final Set<String> notices = new LinkedHashSet<>();
   private int nextPartition;
   private long deadlineMs;
 
-  /** Reads the markers of damage. Blocks. */
-  public GapSearch(BackupServices services, Downloads downloads, RestorePlan plan) {
+  /**
+   * Reads the markers of damage. Blocks.
+   *
+   * @param isQuick see {@link FindRestoreGaps#isQuick}
+   */
+  public GapSearch(
+      BackupServices services, Downloads downloads, RestorePlan plan, boolean isQuick) {
     this.services = services;
     this.downloads = downloads;
     this.plan = plan;
@@ -57,6 +73,11 @@ public final class GapSearch {
         Keys.damage(plan.opened().bucket()).stream()
             .map(Keys.DamageKey::gap)
             .collect(Collectors.groupingBy(Gap::partition));
+    if (isQuick) {
+      for (BackupChange.TopicCopy topic : plan.topics()) {
+        topic.borrowed().keySet().forEach(it -> sampled.add(new PartitionId(topic.sourceId(), it)));
+      }
+    }
   }
 
   private static List<SourcePartition> partitionsOf(RestorePlan plan) {
@@ -80,7 +101,7 @@ public final class GapSearch {
         .map(_ ->
             new FindRestoreGaps.Response(
                 found,
-                GapNotices.of(plan, found),
+                Stream.concat(notices.stream(), GapNotices.of(plan, found).stream()).toList(),
                 new FindRestoreGaps.Position(nextPartition, unfinished),
                 partitions.size(),
                 FeatureLevel.RELEASE_0_3.rejection(services.image())));
@@ -124,9 +145,16 @@ public final class GapSearch {
         .run(() -> Gaps.missing(series, from, end))
         .map(result -> {
           result.gaps().forEach(it -> found.add(partition.found(it, span)));
-          return result.gaps().isEmpty()
-              ? result.checkedEnd()
-              : Math.max(result.checkedEnd(), found.getLast().gap().end());
+          if (!result.gaps().isEmpty()) {
+            return Math.max(result.checkedEnd(), found.getLast().gap().end());
+          }
+          if (result.checkedEnd() < end
+              && sampled.contains(partition.id())
+              && from < partition.local().start()) {
+            notices.add(UNCHECKED);
+            return end;
+          }
+          return result.checkedEnd();
         });
   }
 

@@ -87,7 +87,7 @@ class BorrowedHistoryTest extends SweepScenario {
     StoredPoint point = site.point();
     removeChunksBelow(2);
 
-    var request = new FindRestoreGaps(point.ref(), AS_COPY, FindRestoreGaps.Position.START);
+    var request = new FindRestoreGaps(point.ref(), AS_COPY, FindRestoreGaps.Position.START, true);
 
     assertThat(site.call(() -> site.brokers.call(request)).gaps())
         .map(RestoreGap.Found::gap)

@@ -57,7 +57,8 @@ class RestoreGapsTest {
 
   private FindRestoreGaps.Response find(StoredPoint point) {
     var request =
-        new FindRestoreGaps(point.ref(), RestoreOptions.CLUSTER, FindRestoreGaps.Position.START);
+        new FindRestoreGaps(
+            point.ref(), RestoreOptions.CLUSTER, FindRestoreGaps.Position.START, false);
     FindRestoreGaps.Response response = target.call(() -> target.brokers.call(request));
     assertThat(response.isComplete()).isTrue();
     return response;
