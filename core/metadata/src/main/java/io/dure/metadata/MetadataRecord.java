@@ -76,7 +76,7 @@ public sealed interface MetadataRecord {
               .isPresent() ->
           FeatureLevel.RELEASE_0_2;
       case OfMirror _ -> FeatureLevel.MIRRORS;
-      case RemoteRangeChanged r when r.range().hasMeasuredSize() -> FeatureLevel.RELEASE_0_4;
+      case RemoteRangeChanged r when r.range().hasSizeOrIndex() -> FeatureLevel.RELEASE_0_4;
       case RemoteRangeChanged r when r.range().hasGapOrRestoredSpan() -> FeatureLevel.RELEASE_0_3;
       case RestoreChanged r
           when r.restore().options().needsTags() || !r.restore().gaps().isEmpty() ->

@@ -28,6 +28,8 @@ public final class MetadataSize {
   /** A range with one span and a few epochs. Its changes are never rejected. */
   private static final int REMOTE_RANGE_BYTES = 1_500;
 
+  private static final int TIME_SECTION_BYTES = 130;
+
   /** A string is stored in two images, and up to four times in the snapshot buffers. */
   private static final int TEXT_COPIES = 6;
 
@@ -55,7 +57,9 @@ public final class MetadataSize {
       bytes += quotas.values().size() * ofQuota(quotas.entity());
     }
     int ofBackup = image.backup().restored().size() + image.backup().purged().size();
-    bytes += (long) image.backup().remote().size() * REMOTE_RANGE_BYTES;
+    for (MetadataRecord.RemoteRangeChanged it : image.backup().remote().values()) {
+      bytes += REMOTE_RANGE_BYTES + (long) it.range().sections() * TIME_SECTION_BYTES;
+    }
     return bytes + aclBytes[0] + ofMirrors(image) + (long) ofBackup * ENTRY_BYTES;
   }
 

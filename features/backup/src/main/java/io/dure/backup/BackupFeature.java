@@ -3,6 +3,7 @@ package io.dure.backup;
 import io.dure.backup.admin.BackupAdminRequests;
 import io.dure.backup.admin.Backups;
 import io.dure.backup.host.BackupServices;
+import io.dure.backup.host.StoreTasks;
 import io.dure.backup.read.Downloads;
 import io.dure.backup.read.ScratchFiles;
 import io.dure.backup.read.UnlinkedFiles;
@@ -49,7 +50,7 @@ public final class BackupFeature implements BrokerFeature {
             settings,
             broker.settings(),
             buckets,
-            workers,
+            new StoreTasks(workers, broker.clock(), broker.home()),
             broker.memory(),
             broker.clock(),
             broker.rng(),

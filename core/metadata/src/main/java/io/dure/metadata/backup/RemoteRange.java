@@ -1,5 +1,6 @@
 package io.dure.metadata.backup;
 
+import io.dure.base.Check;
 import io.dure.base.TopicId;
 import io.dure.codec.Tag;
 import io.dure.model.BackupFloor;
@@ -41,6 +42,8 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
    * @param origins where the chunks of a restored span are read until {@code url} has them all
    * @param measured the last measurement, whose offsets may differ from the span's. Stored from
    *     {@code dure.version} 3
+   * @param times the index of the offsets up to {@link #indexedEnd}. Stored from {@code
+   *     dure.version} 3
    */
   public record Span(
       String url,
@@ -51,7 +54,8 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
       long maxTimestampMs,
       @Tag(0) boolean isRestored,
       @Tag(1) List<Origin> origins,
-      @Tag(2) Optional<MeasuredSize> measured) {
+      @Tag(2) Optional<MeasuredSize> measured,
+      @Tag(3) List<TimeSection> times) {
     /** The leader epoch that clients see in the records of a restored span. */
     public static final int RESTORED_EPOCH = 0;
 
@@ -63,7 +67,16 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
     public static Span of(
         String url, Chunk last, long from, long end, long estimatedBytes, long maxTimestampMs) {
       return new Span(
-          url, last, from, end, estimatedBytes, maxTimestampMs, false, List.of(), Optional.empty());
+          url,
+          last,
+          from,
+          end,
+          estimatedBytes,
+          maxTimestampMs,
+          false,
+          List.of(),
+          Optional.empty(),
+          List.of());
     }
 
     /** Returns the size, or empty if exactly these offsets have not been measured. */
@@ -80,12 +93,51 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
 
     public Span withMeasured(Optional<MeasuredSize> next) {
       return new Span(
-          url, last, from, end, estimatedBytes, maxTimestampMs, isRestored, origins, next);
+          url, last, from, end, estimatedBytes, maxTimestampMs, isRestored, origins, next, times);
+    }
+
+    /** Returns the offset (exclusive) up to which the span has an index of its timestamps. */
+    public long indexedEnd() {
+      return times.isEmpty() ? from : times.getLast().end();
+    }
+
+    /** Returns this span with a section that begins at {@link #indexedEnd}. */
+    public Span indexing(TimeSection next) {
+      Check.that(
+          indexedEnd() < next.end() && next.end() <= end, "%s does not continue %s", next, this);
+      return withTimes(TimeSection.join(times, List.of(next)));
+    }
+
+    public Span withoutIndex() {
+      return withTimes(List.of());
+    }
+
+    private Span withTimes(List<TimeSection> next) {
+      return new Span(
+          url,
+          last,
+          from,
+          end,
+          estimatedBytes,
+          maxTimestampMs,
+          isRestored,
+          origins,
+          measured,
+          next);
     }
 
     public Span at(String otherUrl) {
       return new Span(
-          otherUrl, last, from, end, estimatedBytes, maxTimestampMs, isRestored, origins, measured);
+          otherUrl,
+          last,
+          from,
+          end,
+          estimatedBytes,
+          maxTimestampMs,
+          isRestored,
+          origins,
+          measured,
+          times);
     }
 
     /** Returns this span as a restore point in the backup at this URL stores it. */
@@ -104,7 +156,8 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
           maxTimestampMs,
           isRestored,
           places,
-          measured);
+          measured,
+          times);
     }
 
     /** Returns this span with its chunks in another series. */
@@ -118,7 +171,8 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
           maxTimestampMs,
           isRestored,
           origins,
-          measured);
+          measured,
+          times);
     }
 
     /** Returns the backups that the span names, other than that of its restore point. */
@@ -137,7 +191,16 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
     /** Returns this span after all its chunks have been copied to the backup at this URL. */
     public Span completeAt(String ownUrl) {
       return new Span(
-          ownUrl, last, from, end, estimatedBytes, maxTimestampMs, isRestored, List.of(), measured);
+          ownUrl,
+          last,
+          from,
+          end,
+          estimatedBytes,
+          maxTimestampMs,
+          isRestored,
+          List.of(),
+          measured,
+          times);
     }
 
     /** Returns the part within these offsets. The size of a smaller part is unknown. */
@@ -145,7 +208,17 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
       long start = Math.clamp(first, from, end);
       long stop = Math.clamp(limit, start, end);
       long bytes = (long) ((double) estimatedBytes * (stop - start) / Math.max(1, end - from));
-      return new Span(url, last, start, stop, bytes, maxTimestampMs, isRestored, origins, measured);
+      return new Span(
+          url,
+          last,
+          start,
+          stop,
+          bytes,
+          maxTimestampMs,
+          isRestored,
+          origins,
+          measured,
+          TimeSection.within(times, from, start, stop));
     }
 
     /** Returns this span with batches that follow it, and have just been read. */
@@ -171,7 +244,8 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
           Math.max(maxTimestampMs, next.maxTimestampMs),
           isRestored,
           origins,
-          both.or(() -> measured));
+          both.or(() -> measured),
+          indexedEnd() == next.from ? TimeSection.join(times, next.times) : times);
     }
 
     /** Returns this span up to the end of its named chunk. */
@@ -180,7 +254,8 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
     }
 
     Span emptyAt(long offset) {
-      return new Span(url, last, offset, offset, 0, -1, isRestored, origins, Optional.empty());
+      return new Span(
+          url, last, offset, offset, 0, -1, isRestored, origins, Optional.empty(), List.of());
     }
 
     Span withoutFirst(MeasuredSize first) {
@@ -193,7 +268,8 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
           maxTimestampMs,
           isRestored,
           origins,
-          size().map(it -> it.minus(first)).or(() -> measured));
+          size().map(it -> it.minus(first)).or(() -> measured),
+          TimeSection.within(times, from, first.end(), end));
     }
   }
 
@@ -231,8 +307,13 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
   }
 
   /** Returns whether the range has a field that release 0.3.0 would drop. */
-  public boolean hasMeasuredSize() {
-    return spans.stream().anyMatch(it -> it.measured().isPresent());
+  public boolean hasSizeOrIndex() {
+    return spans.stream().anyMatch(it -> it.measured().isPresent() || !it.times().isEmpty());
+  }
+
+  /** Returns the number of entries in the indexes of all spans. */
+  public int sections() {
+    return spans.stream().mapToInt(it -> it.times().size()).sum();
   }
 
   public boolean hasRecords() {

@@ -79,7 +79,8 @@ public final class BorrowRules {
             span.maxTimestampMs(),
             true,
             origins,
-            span.measured());
+            span.measured(),
+            span.times());
     Check.that(
         !borrowed.isCompleteAt(ownUrl) && borrowed.urls().containsAll(span.urls()),
         "invariant 1: a borrowed span does not name every location that may have its chunks");

@@ -53,7 +53,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -72,7 +71,7 @@ public record BackupServices(
     BackupSettings settings,
     BrokerSettings broker,
     Bucket.Factory buckets,
-    Workers workers,
+    StoreTasks tasks,
     MemoryBudgets memory,
     Clock clock,
     Rng rng,
@@ -81,8 +80,8 @@ public record BackupServices(
 
   private static final Logger LOG = LoggerFactory.getLogger(BackupServices.class);
 
-  /** A task makes a few requests, and may wait for a thread. */
-  private static final int REQUESTS_PER_TASK = 3;
+  /** A task outlasts the timeout of its request, whose message names the cause. */
+  private static final int TIMEOUTS_PER_TASK = 3;
 
   private static final long POLL_MS = 10;
 
@@ -131,35 +130,13 @@ public record BackupServices(
     return new UUID(rng.nextLong(), rng.nextLong());
   }
 
-  /**
-   * Runs a blocking task on another thread. The step fails at a deadline, even if the task hangs.
-   */
+  /** Runs a blocking task on another thread. The step fails if the task stops making progress. */
   public <T> Async<T> work(Workers.Lane lane, Supplier<T> task) {
-    return work(lane, (long) REQUESTS_PER_TASK * settings.requestTimeoutMs(), task);
+    return work(lane, (long) TIMEOUTS_PER_TASK * settings.requestTimeoutMs(), task);
   }
 
   public <T> Async<T> work(Workers.Lane lane, long timeoutMs, Supplier<T> task) {
-    return (done, failed) -> {
-      // Empty once the step has completed.
-      List<Runnable> cleanup = new ArrayList<>(2);
-      Consumer<Async<T>> complete =
-          result -> {
-            if (!cleanup.isEmpty()) {
-              cleanup.forEach(Runnable::run);
-              cleanup.clear();
-              result.run(done, failed);
-            }
-          };
-      String late = "The backup's store has not responded within %d ms.".formatted(timeoutMs);
-      cleanup.add(home.scheduleTimeout(timeoutMs, () -> complete.accept(failure(retriable(late)))));
-      cleanup.add(
-          workers.submit(
-              lane,
-              () -> {
-                Async<T> result = attempt(task);
-                home.execute(() -> complete.accept(result));
-              }));
-    };
+    return tasks.run(lane, timeoutMs, () -> attempt(task));
   }
 
   /** No content of a store and no failure of its client may stop the broker. */
@@ -318,7 +295,7 @@ public record BackupServices(
   public List<Span> storable(List<Span> spans) {
     return FeatureLevel.RELEASE_0_4.isReached(image())
         ? spans
-        : spans.stream().map(it -> it.withMeasured(Optional.empty())).toList();
+        : spans.stream().map(it -> it.withMeasured(Optional.empty()).withoutIndex()).toList();
   }
 
   public Async<Unit> pause(long ms) {

@@ -50,6 +50,12 @@ record PointContents(
     ClusterImage image,
     Map<PartitionId, PartitionBackup> partitions,
     Set<TopicId> unavailable) {
+  /**
+   * Larger indexes are omitted, because a point must fit into the heap. A restored partition then
+   * builds its own.
+   */
+  private static final int MAX_SECTIONS = 25_000;
+
   /** These settings name brokers, racks or files that another cluster does not have. */
   private static final Set<String> LOCAL_SETTINGS =
       Set.of(
@@ -154,10 +160,16 @@ record PointContents(
 
   /** Like the local start offsets, the remote ones precede the offsets of groups. */
   private List<MetadataRecord> ranges() {
+    long sections =
+        beforeCut.backup().remote().values().stream().mapToLong(it -> it.range().sections()).sum();
     List<MetadataRecord> records = new ArrayList<>();
     for (MetadataRecord.RemoteRangeChanged it : beforeCut.backup().remote().values()) {
       String ownUrl = services.ownUrl().orElseThrow();
-      var spans = it.range().spans().stream().map(span -> span.relativeTo(ownUrl)).toList();
+      var spans =
+          it.range().spans().stream()
+              .map(span -> span.relativeTo(ownUrl))
+              .map(span -> sections <= MAX_SECTIONS ? span : span.withoutIndex())
+              .toList();
       records.add(
           new MetadataRecord.RemoteRangeChanged(
               it.partition(), new RemoteRange(0, spans, List.of())));

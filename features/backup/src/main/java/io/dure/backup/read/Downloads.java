@@ -115,7 +115,7 @@ public final class Downloads {
             return services.work(Workers.Lane.READ, task);
           }
         };
-    return new Downloads(threads, it -> services.workers().submit(Workers.Lane.READ, it), files);
+    return new Downloads(threads, it -> services.tasks().submit(Workers.Lane.READ, it), files);
   }
 
   /** Opens a reader for the offsets from {@code from} (inclusive) to {@code end} (exclusive). */
@@ -192,7 +192,7 @@ public final class Downloads {
           DiskFile file = download.open();
           file.write(0, batch.duplicate());
           var outcomes = new Outcomes(List.of(), limit, Optional.empty());
-          return new Piece(download, file, VerifiedBatches.of(batch), outcomes);
+          return new Piece(download, file, VerifiedBatches.of(batch), outcomes, false);
         };
     return (done, failed) ->
         reserve(

@@ -3,6 +3,7 @@ package io.dure.backup.read;
 import io.dure.base.DiskFile;
 import io.dure.log.segment.AbortedTxn;
 import io.dure.log.segment.LogSlice;
+import io.dure.metadata.backup.TimeSection;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,12 +16,19 @@ public final class Piece {
   private final DiskFile file;
   private final VerifiedBatches batches;
   private final Outcomes outcomes;
+  private final boolean endsChunk;
 
-  Piece(Downloads.Download download, DiskFile file, VerifiedBatches batches, Outcomes outcomes) {
+  Piece(
+      Downloads.Download download,
+      DiskFile file,
+      VerifiedBatches batches,
+      Outcomes outcomes,
+      boolean endsChunk) {
     this.download = download;
     this.file = file;
     this.batches = batches;
     this.outcomes = outcomes;
+    this.endsChunk = endsChunk;
   }
 
   /** Returns the base offset of the first batch, which may precede the requested offset. */
@@ -40,6 +48,11 @@ public final class Piece {
   /** Returns the largest timestamp, or -1. A record without one counts with {@code undatedMs}. */
   public long maxTimestampMs(long undatedMs) {
     return batches.maxTimestampMs(undatedMs);
+  }
+
+  /** Returns the piece as an entry of an index. */
+  public TimeSection section() {
+    return new TimeSection(end(), maxTimestampMs(-1), endsChunk ? 1 : 0);
   }
 
   /** Returns the aborted transactions that may have records here, by their first offsets. */

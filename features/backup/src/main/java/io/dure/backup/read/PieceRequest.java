@@ -48,6 +48,6 @@ record PieceRequest(
     long limit = outcomes.readableEnd(from, end);
     var batches =
         VerifiedBatches.of(bytes, chunk, rangeIn(index), from, limit, series.isRestored());
-    return new Piece(download, file, batches, outcomes);
+    return new Piece(download, file, batches, outcomes, batches.end() >= stored.chunk().end());
   }
 }

@@ -37,6 +37,18 @@ import org.jspecify.annotations.Nullable;
 public final class Series {
   private static final int MAX_SUMMARY_ENTRIES = 1_000;
 
+  /**
+   * The search for a missing offset ends after a page, and after later chunks of this size. A chunk
+   * with that offset would have to contain them all, and merges and copies are far smaller.
+   */
+  private static final long MAX_PASSED_BYTES = 256L << 20;
+
+  /** A download needs the fewest chunks, and a search the fewest listings. */
+  enum Use {
+    DOWNLOAD,
+    SEARCH
+  }
+
   private enum Mode {
     /** The partition's own leaders have written the chunks. */
     OWN,
@@ -152,20 +164,21 @@ public final class Series {
    * @param rejected the chunks that have failed, with the reasons
    * @throws GapException if there is none
    */
-  List<StoredChunk> chain(long offset, Map<StoredChunk, String> rejected) {
+  List<StoredChunk> chain(long offset, Map<StoredChunk, String> rejected, Use use) {
     return directories.size() == 1 && rejected.isEmpty() && last.from() <= offset
         ? List.of(new StoredChunk(home(), last))
-        : listedChain(offset, rejected);
+        : listedChain(offset, rejected, use);
   }
 
   /** Like {@link #chain}, but does not assume that the named chunk exists. */
-  List<StoredChunk> listedChain(long offset, Map<StoredChunk, String> rejected) {
+  List<StoredChunk> listedChain(long offset, Map<StoredChunk, String> rejected, Use use) {
     long[] gapEnd = {last.end()};
     List<BackupException> failures = new ArrayList<>();
     for (Directory directory : mode == Mode.SINGLE ? List.<Directory>of() : directories) {
       try {
         List<Chunk> chain =
-            chainIn(directory, offset, rejected, from -> gapEnd[0] = Math.min(gapEnd[0], from));
+            chainIn(
+                directory, offset, rejected, use, from -> gapEnd[0] = Math.min(gapEnd[0], from));
         if (!chain.isEmpty()) {
           return chain.stream().map(it -> new StoredChunk(directory, it)).toList();
         }
@@ -185,7 +198,12 @@ public final class Series {
   }
 
   private List<Chunk> chainIn(
-      Directory directory, long offset, Map<StoredChunk, String> rejected, LongConsumer later) {
+      Directory directory,
+      long offset,
+      Map<StoredChunk, String> rejected,
+      Use use,
+      LongConsumer later) {
+    long passedBytes = 0;
     for (Directory.Page page = directory.listFrom(offset); ; ) {
       List<Chunk> usable = new ArrayList<>(usable(directory, page.chunks()));
       if (!directory.equals(home())) {
@@ -195,7 +213,7 @@ public final class Series {
       List<Chunk> chain = Chain.from(usable, offset);
       boolean isLastPage =
           page.after().isEmpty() || page.chunks().stream().anyMatch(it -> it.end() > last.end());
-      if (!chain.isEmpty() && !isLastPage) {
+      if (!chain.isEmpty() && !isLastPage && use == Use.DOWNLOAD) {
         // The next page may have a chunk into which those near the end of this one are merged.
         long limit = page.chunks().get(page.chunks().size() / 2).end();
         return chain.stream().takeWhile(it -> it.from() < limit).toList();
@@ -203,7 +221,8 @@ public final class Series {
         return chain;
       }
       usable.forEach(it -> later.accept(it.from()));
-      if (isLastPage) {
+      passedBytes += usable.stream().mapToLong(Chunk::sizeBytes).sum();
+      if (isLastPage || passedBytes > MAX_PASSED_BYTES) {
         return List.of();
       }
       page = directory.listAfter(page.after().orElseThrow());

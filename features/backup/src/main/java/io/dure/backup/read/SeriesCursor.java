@@ -52,7 +52,7 @@ public final class SeriesCursor {
       chain.removeFirst();
     }
     if (chain.isEmpty()) {
-      chain.addAll(series.chain(offset, rejected));
+      chain.addAll(series.chain(offset, rejected, Series.Use.SEARCH));
     }
     return chain.getFirst();
   }
@@ -61,7 +61,7 @@ public final class SeriesCursor {
   public StoredChunk listedAt(long offset) {
     if (chain.stream().noneMatch(it -> it.contains(offset))) {
       chain.clear();
-      chain.addAll(series.listedChain(offset, rejected));
+      chain.addAll(series.listedChain(offset, rejected, Series.Use.SEARCH));
     }
     return at(offset);
   }

@@ -179,7 +179,9 @@ public final class SeriesReader {
     long offset = requested;
     Map<StoredChunk, String> failed = new LinkedHashMap<>(rejected);
     int kept = Math.max(MIN_LISTED, MAX_LISTED / downloads.readers());
-    plan(() -> series.chain(offset, failed).stream().limit(kept).toList(), chain::addAll);
+    plan(
+        () -> series.chain(offset, failed, Series.Use.DOWNLOAD).stream().limit(kept).toList(),
+        chain::addAll);
   }
 
   private <T> void plan(Supplier<T> task, Consumer<T> done) {

@@ -77,6 +77,10 @@ public final class Offloader {
   private final RemoteCache cache;
   private final RemoteExpiry expiry;
   private final RemoteSizes sizes;
+  private final TimeIndexer indexer;
+
+  /** The partitions to which retention is being applied, in one step per round. */
+  private final Set<PartitionId> expiring = new HashSet<>();
 
   /** The partitions whose measurement has failed. It is repeated when retention is due. */
   private final Set<PartitionId> unmeasurable = new HashSet<>();
@@ -98,6 +102,7 @@ public final class Offloader {
     this.cache = new RemoteCache(services, downloads, problems);
     this.expiry = new RemoteExpiry(services);
     this.sizes = new RemoteSizes(services);
+    this.indexer = new TimeIndexer(services);
   }
 
   /** Callable from any thread. */
@@ -154,6 +159,7 @@ public final class Offloader {
       Set<PartitionId> kept = new HashSet<>(led);
       expiry.retainOnly(kept);
       sizes.retainOnly(kept);
+      expiring.retainAll(kept);
     }
   }
 
@@ -201,6 +207,8 @@ public final class Offloader {
     problems.expire();
     if (expires) {
       unmeasurable.clear();
+      indexer.retryPostponed();
+      expiring.addAll(led);
     }
     List<StepException> failed = new ArrayList<>();
     boolean[] hasChanged = {false};
@@ -210,7 +218,7 @@ public final class Offloader {
             begun,
             CONCURRENT_READS,
             id ->
-                step(id, expires)
+                step(id)
                     .accept(it -> hasChanged[0] |= it)
                     .onFailure(e -> problems.onFailure(id, e))
                     .orElse(Unit.UNIT, failed::add))
@@ -222,10 +230,10 @@ public final class Offloader {
   }
 
   /**
-   * Extends and measures the range once, and returns whether that has made progress. A failure to
-   * expire records does not keep others on disk.
+   * Extends, measures, indexes and expires the range once, and returns whether that has made
+   * progress. A failure to expire records does not keep others on disk.
    */
-  private Async<Boolean> step(PartitionId id, boolean expires) {
+  private Async<Boolean> step(PartitionId id) {
     long uploadedEnd = tips.apply(id).map(Chunk::end).orElse(0L);
     Async<State> current = services.onLog(id, log -> stateOf(id, log, uploadedEnd));
     Function<State, Async<Boolean>> rest =
@@ -235,13 +243,13 @@ public final class Offloader {
                     (isExtended ? current : Async.of(state))
                         .then(this::measure)
                         .map(it -> it || isExtended))
-                .then(it -> (expires ? expireAll(current) : Async.DONE).map(_ -> it));
+                .then(it -> indexer.step(id, state.epoch()).map(isIndexed -> it || isIndexed))
+                .then(it ->
+                    expiring.remove(id)
+                        ? current.then(this::expire).map(hasExpired -> it || hasExpired)
+                        : Async.of(it));
     // The log is not available during an election, which is no failure of tiered storage.
     return current.map(rest).orElse(Async.of(false), _ -> {}).then(it -> it);
-  }
-
-  private Async<Unit> expireAll(Async<State> current) {
-    return current.then(this::expire).then(it -> it ? expireAll(current) : Async.DONE);
   }
 
   private Async<Boolean> commit(State state, RemoteRange next) {
@@ -291,7 +299,12 @@ public final class Offloader {
   }
 
   private Async<Boolean> commitExpiry(State state, RemoteRange next) {
-    return commit(state, next).accept(_ -> sizes.remember(state.id(), next)).map(_ -> true);
+    return commit(state, next)
+        .accept(_ -> {
+          sizes.remember(state.id(), next);
+          expiring.add(state.id());
+        })
+        .map(_ -> true);
   }
 
   private Async<Boolean> extend(State state) {
@@ -313,7 +326,10 @@ public final class Offloader {
     Function<Piece, Async<Boolean>> add =
         piece -> {
           var size = new MeasuredSize(verified[0].end(), piece.end(), piece.sizeBytes());
-          verified[0] = verified[0].plus(size, piece.maxTimestampMs(services.wallMs()));
+          verified[0] =
+              verified[0]
+                  .plus(size, piece.maxTimestampMs(services.wallMs()))
+                  .indexing(piece.section());
           return Async.of(verified[0].estimatedBytes() < STEP_BYTES);
         };
     return services

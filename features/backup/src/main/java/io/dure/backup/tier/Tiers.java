@@ -8,23 +8,29 @@ import io.dure.log.segment.TimedOffset;
 import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.partition.api.RemoteLogs;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** Implements {@link RemoteLogs} on the backup's objects. */
 public final class Tiers implements RemoteLogs {
   private static final int MAX_SEARCHES = 64;
+  private static final int MAX_WAITERS = 16;
   private static final long SEARCH_TIMEOUT_MS = 30_000;
   private static final int DELETE_ATTEMPTS = 3;
+
+  private record Lookup(PartitionId id, List<Span> spans, long timestampMs, boolean isLargest) {}
 
   private final BackupServices services;
   private final Offloader offloader;
   private final RemoteCache cache;
 
-  /** Confined to the home event loop. */
-  private int searches;
+  /** The callers that wait for each running search. Confined to the home event loop. */
+  private final Map<Lookup, Deque<Consumer<Optional<TimedOffset>>>> searches = new HashMap<>();
 
   public Tiers(BackupServices services, Offloader offloader) {
     this.services = services;
@@ -49,22 +55,37 @@ public final class Tiers implements RemoteLogs {
       long timestampMs,
       boolean isLargest,
       Consumer<Optional<TimedOffset>> done) {
-    var search = new TimeSearch(services, id, spans);
-    Supplier<TimedOffset> task =
-        () -> isLargest ? search.largest(timestampMs) : search.first(timestampMs);
+    services.home().execute(() -> find(new Lookup(id, spans, timestampMs, isLargest), done));
+  }
+
+  /** A client that repeats its request after a timeout joins the search that it has begun. */
+  private void find(Lookup lookup, Consumer<Optional<TimedOffset>> done) {
+    var waiters = searches.get(lookup);
+    if (waiters != null) {
+      waiters.add(done);
+      if (waiters.size() > MAX_WAITERS) {
+        waiters.remove().accept(Optional.empty());
+      }
+    } else if (searches.size() < MAX_SEARCHES) {
+      search(lookup, new ArrayDeque<>(List.of(done)));
+    } else {
+      done.accept(Optional.empty());
+    }
+  }
+
+  private void search(Lookup lookup, Deque<Consumer<Optional<TimedOffset>>> waiters) {
+    searches.put(lookup, waiters);
+    var search = new TimeSearch(services, lookup.id(), lookup.spans());
+    long ms = lookup.timestampMs();
     services
-        .home()
-        .execute(() -> {
-          if (searches >= MAX_SEARCHES) {
-            done.accept(Optional.empty());
-            return;
-          }
-          searches++;
-          services
-              .work(Lane.READ, SEARCH_TIMEOUT_MS, task)
-              .always(() -> searches--)
-              .onFailure(e -> offloader.problems().onFailure(id, e))
-              .run(it -> done.accept(Optional.of(it)), _ -> done.accept(Optional.empty()));
+        .work(
+            Lane.READ,
+            SEARCH_TIMEOUT_MS,
+            () -> Optional.of(lookup.isLargest() ? search.largest(ms) : search.first(ms)))
+        .orElse(Optional.empty(), e -> offloader.problems().onFailure(lookup.id(), e))
+        .whenDone(found -> {
+          searches.remove(lookup);
+          waiters.forEach(it -> it.accept(found));
         });
   }
 

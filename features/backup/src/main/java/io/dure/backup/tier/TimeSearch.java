@@ -10,11 +10,13 @@ import io.dure.log.format.LogRecord;
 import io.dure.log.format.RecordWalk;
 import io.dure.log.segment.TimedOffset;
 import io.dure.metadata.backup.RemoteRange.Span;
+import io.dure.metadata.backup.TimeSection;
 import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Finds remote records by time: first the chunk by its key, then the block by the footer. Blocks.
+ * Finds remote records by time: first the section by the index, then the chunk by its key, and then
+ * the block by the footer. Blocks.
  */
 record TimeSearch(BackupServices services, PartitionId id, List<Span> spans) {
   private static final TimedOffset NONE = new TimedOffset(-1, -1);
@@ -48,16 +50,28 @@ record TimeSearch(BackupServices services, PartitionId id, List<Span> spans) {
         continue;
       }
       var cursor = new SeriesCursor(Series.of(services::reader, services.ownUrl(), id, span));
-      for (long next = span.from(); next < span.end(); ) {
+      for (long next = candidate(span, span.from(), timestampMs); next < span.end(); ) {
         long from = next;
         Searched chunk = cursor.read(from, it -> search(cursor, it, from, span.end(), timestampMs));
         if (chunk.found().offset() >= 0) {
           return chunk.found();
         }
-        next = chunk.end();
+        next = candidate(span, chunk.end(), timestampMs);
       }
     }
     return NONE;
+  }
+
+  /** Returns the first offset from this one on that the index does not rule out. */
+  private static long candidate(Span span, long from, long timestampMs) {
+    long next = from;
+    for (TimeSection it : span.times()) {
+      if (it.end() > next && it.maxTimestampMs() >= timestampMs) {
+        break;
+      }
+      next = Math.max(next, it.end());
+    }
+    return next;
   }
 
   private static Searched search(

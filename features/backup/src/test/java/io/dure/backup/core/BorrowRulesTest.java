@@ -22,7 +22,16 @@ class BorrowRulesTest {
 
   private static Span span(String url, List<Origin> origins) {
     return new Span(
-        url, new Chunk(SERIES, 0, 9, 1, 0, 100), 0, 9, 100, 0, false, origins, Optional.empty());
+        url,
+        new Chunk(SERIES, 0, 9, 1, 0, 100),
+        0,
+        9,
+        100,
+        0,
+        false,
+        origins,
+        Optional.empty(),
+        List.of());
   }
 
   private static Map<Integer, List<Span>> borrow(Map<Integer, List<Span>> spans) {

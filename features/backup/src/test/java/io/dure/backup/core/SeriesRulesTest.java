@@ -46,7 +46,8 @@ class SeriesRulesTest {
   @Test
   void seriesOfARestoredSpanEnds() {
     var span =
-        new RemoteRange.Span("file:///own", TIP, 0, 5, 1, 0, true, List.of(), Optional.empty());
+        new RemoteRange.Span(
+            "file:///own", TIP, 0, 5, 1, 0, true, List.of(), Optional.empty(), List.of());
     remote = new RemoteRange(1, List.of(span), List.of());
     assertThat(decide()).isEqualTo(NEXT);
   }

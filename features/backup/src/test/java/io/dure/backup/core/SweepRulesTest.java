@@ -188,7 +188,8 @@ class SweepRulesTest {
   void loanLastsAsLongAsTheNewestPointThatNeedsIt() {
     var borrower = new PartitionId(new TopicId(new UUID(3, 4)), 0);
     var origin = new RemoteRange.Origin("file:///any", ID.topic(), SERIES);
-    var span = new Span("", MERGED, 7, 30, 0, 0, true, List.of(origin), Optional.empty());
+    var span =
+        new Span("", MERGED, 7, 30, 0, 0, true, List.of(origin), Optional.empty(), List.of());
     var ranges = List.of(new MetadataRecord.RemoteRangeChanged(borrower, range(span)));
 
     List<Loan> loans = Loan.next(List.of(), 0, ranges, 100);

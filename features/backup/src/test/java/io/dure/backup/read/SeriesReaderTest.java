@@ -243,7 +243,8 @@ class SeriesReaderTest {
             0,
             true,
             List.of(origin),
-            Optional.empty());
+            Optional.empty(),
+            List.of());
     var restored = new PartitionId(new TopicId(new UUID(8, 8)), PARTITION.index());
 
     Series series = Series.of(chunks.store::open, Optional.of("file:///new"), restored, span);

@@ -79,6 +79,7 @@ final class RangeChecks {
           committed.withoutSkipped(found),
           "a span has the committed records",
           need);
+      checkIndex(need, found);
       span.size()
           .filter(_ -> committed.isKnownFrom(span.from()) && !span.isRestored())
           .ifPresent(it ->
@@ -89,6 +90,19 @@ final class RangeChecks {
                   need));
     } catch (BackupException e) {
       throw new Violation("%s: %s: %s".formatted(rule, need, e.text()));
+    }
+  }
+
+  private static void checkIndex(Need need, List<LogRecord> records) {
+    for (LogRecord record : records) {
+      need.span().times().stream()
+          .filter(it -> record.offset() < it.end())
+          .findFirst()
+          .ifPresent(it ->
+              require(
+                  record.timestampMs() <= it.maxTimestampMs(),
+                  "the index bounds every timestamp",
+                  need::toString));
     }
   }
 }

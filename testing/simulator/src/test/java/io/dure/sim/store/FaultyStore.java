@@ -5,6 +5,7 @@ import io.dure.backup.store.BackupException;
 import io.dure.backup.store.Bucket;
 import io.dure.backup.store.BucketReader;
 import io.dure.backup.store.Content;
+import io.dure.backup.store.Progress;
 import io.dure.backup.store.Workers;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
@@ -73,6 +74,17 @@ public final class FaultyStore implements Bucket.Factory {
   /** A PUT or DELETE of the object at a URL, which is not that of an alias. */
   public record Change(String url, boolean isPut) {}
 
+  /**
+   * The requests that have been sent.
+   *
+   * @param bytes those of objects, and of listed keys
+   */
+  public record Counts(long requests, long bytes) {
+    public Counts since(Counts earlier) {
+      return new Counts(requests - earlier.requests, bytes - earlier.bytes);
+    }
+  }
+
   private final StoreContents contents;
   private final SimScheduler scheduler;
   private final SimRng rng;
@@ -86,6 +98,8 @@ public final class FaultyStore implements Bucket.Factory {
   private Predicate<Change> isPostponed = _ -> false;
   private Predicate<Workers.Lane> isBlocked = _ -> false;
   private long outageUntilMs;
+  private long requests;
+  private long bytes;
 
   public FaultyStore(MemoryBuckets objects, SimScheduler scheduler, SimRng rng, Trace trace) {
     this(new StoreContents(objects), scheduler, rng, trace);
@@ -120,6 +134,10 @@ public final class FaultyStore implements Bucket.Factory {
     }
     unfinished.clear();
     running = Optional.empty();
+  }
+
+  public Counts counts() {
+    return new Counts(requests, bytes);
   }
 
   public void setFaults(Faults next) {
@@ -193,8 +211,16 @@ public final class FaultyStore implements Bucket.Factory {
     }
   }
 
-  /** Sends a request, which reaches the store even if its process dies meanwhile. */
   private <T> T request(long sentBytes, long receivedBytes, Supplier<T> effect) {
+    requests++;
+    bytes += sentBytes + receivedBytes;
+    T response = send(sentBytes, receivedBytes, effect);
+    Progress.report();
+    return response;
+  }
+
+  /** Sends a request, which reaches the store even if its process dies meanwhile. */
+  private <T> T send(long sentBytes, long receivedBytes, Supplier<T> effect) {
     if (running.isEmpty()) {
       admit();
       return effect.get();
@@ -257,7 +283,9 @@ public final class FaultyStore implements Bucket.Factory {
 
       @Override
       public List<BucketReader.Entry> list(String prefix, String after, int limit) {
-        return request(0, 0, () -> bucket.list(prefix, after, limit));
+        List<BucketReader.Entry> page = request(0, 0, () -> bucket.list(prefix, after, limit));
+        bytes += page.stream().mapToLong(it -> it.key().length()).sum();
+        return page;
       }
     };
   }
