@@ -216,7 +216,7 @@ final class FeatureScenarios {
     RestoreOptions options = RestoreOptions.of(List.of(TOPIC)).as("copy").withoutGroups();
     requests.send(
         new BackupAdminRequest.FindRestoreGaps(
-            point, options, BackupAdminRequest.FindRestoreGaps.Position.START));
+            point, options, BackupAdminRequest.FindRestoreGaps.Position.START, true));
     site.measure(
         "RestoreBackup",
         () -> {
