@@ -42,6 +42,7 @@ import io.dure.rpc.AdminRequest;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupRequest;
+import io.dure.rpc.CompactionBacklog;
 import io.dure.rpc.ConsoleRequest;
 import io.dure.rpc.ConsoleRequest.Backlog;
 import io.dure.rpc.ConsoleRequest.From;
@@ -127,6 +128,7 @@ public final class FakeNode
   public volatile Set<NodeId> unreachable = Set.of();
   public volatile List<NodeId> voters = List.of(SELF);
   public volatile List<QueueProblem> queueProblems = List.of();
+  public volatile Map<NodeId, CompactionBacklog> compaction = Map.of();
   public volatile Map<NodeId, Long> clocksAheadMs = Map.of();
 
   /** The time that passes after a node has determined its status. */
@@ -303,6 +305,7 @@ public final class FakeNode
         0,
         500,
         new NodeMetrics.Scrub(4_096, 2, 1),
+        new CompactionBacklog(3, 8_192, 90_000, 1, 1),
         latencies,
         latencies,
         0,
@@ -415,7 +418,8 @@ public final class FakeNode
         certificateEndsMs.map(endsMs -> endsMs - wallMs),
         queueProblems,
         Optional.of("0.2.0"),
-        List.of());
+        List.of(),
+        Optional.ofNullable(compaction.get(node)));
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.dure.broker.BrokerAssembly;
 import io.dure.model.QueueProblem;
 import io.dure.net.peer.PeerLinks;
 import io.dure.net.tls.Tls;
+import io.dure.rpc.CompactionBacklog;
 import io.dure.rpc.NodeStatus;
 import io.dure.runtime.Node;
 import io.dure.runtime.partition.api.Partitions;
@@ -51,6 +52,10 @@ record NodeStatusReader(
                     .problems()
                     .find(queues::add, () -> queuesChecked.complete(true)),
             () -> queuesChecked.complete(true));
+    var compaction =
+        new CompletableFuture<Optional<CompactionBacklog>>()
+            .completeOnTimeout(Optional.empty(), LOOPS_WAIT_MS, TimeUnit.MILLISECONDS);
+    node.collectMetrics(Runnable::run, it -> compaction.complete(Optional.of(it.compaction())));
     var failures = new CompletableFuture<List<Partitions.Failure>>();
     node.partitions().failures(Runnable::run, failures::complete);
     List<String> failed =
@@ -79,6 +84,7 @@ record NodeStatusReader(
         tls.map(certificates -> certificates.expiresMs() - wallMs),
         List.copyOf(queues),
         Optional.of(Version.TEXT),
-        peers.failures());
+        peers.failures(),
+        compaction.join());
   }
 }

@@ -319,6 +319,22 @@ final class EnglishFindings {
                   + " {evictions:eviction|evictions} since startup).",
               "The broker frees memory by delaying clients or evicting idle entries. If this"
                   + " persists, increase its heap with -Xmx in DURE_JVM_OPTS: see docs/sizing.md.");
+      case COMPACTION_FAILED ->
+          new FindingText(
+              "Broker {broker} has stopped compacting {count} {count:partition|partitions} after"
+                  + " a disk error. Its backlog is {mib} MiB.",
+              "Find the error in the broker's log, repair the disk, and restart the broker.");
+      case COMPACTION_LACKS_SPACE ->
+          new FindingText(
+              "Broker {broker} has too little disk space to compact {count}"
+                  + " {count:partition|partitions}. Its backlog is {mib} MiB.",
+              "Compaction needs room for one segment. Enlarge the volume, or delete other data.");
+      case COMPACTION_BEHIND ->
+          new FindingText(
+              "Broker {broker} has {mib} MiB to compact in {count} {count:partition|partitions},"
+                  + " due for up to {minutes} minutes.",
+              "Check the broker's log for postponed compactions. If its disk or processors are"
+                  + " saturated, raise min.cleanable.dirty.ratio or add brokers.");
       case MIRROR_SOURCE_AHEAD ->
           new FindingText(
               "The source of mirror {mirror} has {count} {count:offset|offsets} that this cluster lacks, for example in {partition}, which is now writable here.",

@@ -280,6 +280,19 @@ final class KoreanFindings {
               "브로커가 클라이언트를 대기시키거나 유휴 항목을 제거해 공간을 확보합니다. 이 상태가"
                   + " 계속되면 DURE_JVM_OPTS의 -Xmx로 힙을 늘리세요."
                   + " docs/sizing.md를 참고하세요.");
+      case COMPACTION_FAILED ->
+          new FindingText(
+              "{broker}번 브로커가 디스크 오류로 파티션 {count}개의 컴팩션을 중단했습니다. 밀린 양은 {mib} MiB입니다.",
+              "브로커 로그에서 오류를 확인하고 디스크를 복구한 뒤 브로커를 다시 시작하세요.");
+      case COMPACTION_LACKS_SPACE ->
+          new FindingText(
+              "{broker}번 브로커의 디스크 공간이 부족해 파티션 {count}개를 컴팩션할 수 없습니다. 밀린 양은 {mib} MiB입니다.",
+              "컴팩션에는 세그먼트 하나만큼의 여유 공간이 필요합니다. 볼륨을 늘리거나 다른 데이터를 삭제하세요.");
+      case COMPACTION_BEHIND ->
+          new FindingText(
+              "{broker}번 브로커에서 파티션 {count}개, {mib} MiB의 컴팩션이 최대 {minutes}분째 밀려 있습니다.",
+              "브로커 로그에서 연기된 컴팩션이 있는지 확인하세요. 디스크나 프로세서가 포화 상태라면"
+                  + " min.cleanable.dirty.ratio를 높이거나 브로커를 추가하세요.");
       case MIRROR_SOURCE_AHEAD ->
           new FindingText(
               "미러 {mirror}의 소스에 이 클러스터에 없는 오프셋이 {count}개 있습니다(예: 이미 쓰기 가능한 {partition}).",

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  * @param queues the problems of the share groups that it coordinates
  * @param brokenLinks the links from and to this node that keep failing although the other node is
  *     running, whether or not that node is live
+ * @param compaction empty from release 0.3.0, or if an event loop did not respond
  */
 public record NodeStatus(
     Map<Integer, Long> unheard,
@@ -39,7 +40,8 @@ public record NodeStatus(
     Optional<Long> certificateLeftMs,
     @Tag(0) List<QueueProblem> queues,
     @Tag(1) Optional<String> version,
-    @Tag(2) List<LinkFailure> brokenLinks) {
+    @Tag(2) List<LinkFailure> brokenLinks,
+    @Tag(3) Optional<CompactionBacklog> compaction) {
 
   /**
    * The volume of the data directory.

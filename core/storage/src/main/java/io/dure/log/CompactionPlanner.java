@@ -1,12 +1,16 @@
 package io.dure.log;
 
 import io.dure.log.compaction.Compaction;
+import io.dure.log.compaction.CompactionDemand;
+import io.dure.log.compaction.CompactionLimits;
 import io.dure.log.compaction.SegmentWriter;
+import io.dure.log.segment.AbortedTxn;
 import io.dure.log.segment.Segment;
 import io.dure.log.settings.CompactionSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Decides which segments may be compacted and when compaction is due, and installs compacted
@@ -44,29 +48,28 @@ final class CompactionPlanner {
     return count;
   }
 
-  /**
-   * Returns the compaction priority: 0 if no compaction is due; otherwise the dirty ratio of the
-   * cleanable bytes, plus 1 if a record has exceeded the maximum compaction lag.
-   */
-  double priority(long committed, long wallMs) {
+  CompactionDemand demand(long committed, long wallMs) {
     CompactionSettings compactionSettings = logState.settings().compactionSettings();
     int count = compactionSettings.enabled() ? cleanable(committed, wallMs) : 0;
     long bytes = 0;
     long dirty = 0;
+    long largest = logState.settings().segmentBytes();
     boolean late = false;
     for (int i = 0; i < count; i++) {
       Segment segment = logState.segments.get(i);
       bytes += segment.sizeBytes();
+      largest = Math.max(largest, segment.sizeBytes());
       if (logState.endOf(i) > logState.cleanedEnd()) {
         dirty += segment.sizeBytes();
-        late |= compactionSettings.maxLagMs() < Long.MAX_VALUE && exceedsMaxLag(segment, wallMs);
+        late =
+            late
+                || (compactionSettings.maxLagMs() < Long.MAX_VALUE
+                    && exceedsMaxLag(segment, wallMs));
       }
     }
-    if (dirty == 0) {
-      return 0;
-    }
-    double share = (double) dirty / bytes;
-    return late ? 1 + share : share >= compactionSettings.minDirtyRatio() ? share : 0;
+    double share = dirty == 0 ? 0 : (double) dirty / bytes;
+    double priority = late ? 1 + share : share >= compactionSettings.minDirtyRatio() ? share : 0;
+    return new CompactionDemand(priority, dirty, Math.min(bytes, largest));
   }
 
   /** Returns whether the segment's oldest record has exceeded the maximum compaction lag. */
@@ -75,18 +78,18 @@ final class CompactionPlanner {
     return firstMs >= 0 && firstMs <= wallMs - logState.settings().compactionSettings().maxLagMs();
   }
 
-  Optional<Compaction> begin(long committed, long wallMs, int maxKeys, long purgeLimit) {
+  Optional<Compaction> begin(
+      long committed, long wallMs, CompactionLimits limits, long purgeLimit) {
     int count = cleanable(committed, wallMs);
     List<Compaction.Source> sources = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       Segment segment = logState.segments.get(i);
-      sources.add(
-          new Compaction.Source(segment, segment.file(), logState.endOf(i), segment.sizeBytes()));
+      sources.add(new Compaction.Source(segment, logState.endOf(i), segment.sizeBytes()));
     }
     if (sources.isEmpty() || sources.getLast().end() <= logState.cleanedEnd()) {
       return Optional.empty();
     }
-    long from = sources.getFirst().base();
+
     return Optional.of(
         new Compaction(
             new Compaction.Start(
@@ -96,13 +99,21 @@ final class CompactionPlanner {
                 sources,
                 logState.cleanedEnd(),
                 logState.history(),
-                logState.readWithIndexRetry(() ->
-                    logState.abortedIn(
-                        Math.max(from, logState.history().start()), sources.getLast().end())),
+                IntStream.range(0, logState.segments.size())
+                    .filter(i -> logState.segments.get(i).mayHaveAborted())
+                    .mapToObj(this::abortedScan)
+                    .toList(),
                 logState.producers().remembered(),
                 wallMs,
-                maxKeys,
+                limits,
                 purgeLimit)));
+  }
+
+  private Compaction.AbortedScan abortedScan(int index) {
+    List<AbortedTxn> entries = logState.readWithIndexRetry(() -> logState.aborted(index)).entries();
+    return (fromMarker, continues) -> {
+      var _ = entries.stream().filter(it -> it.lastOffset() >= fromMarker).allMatch(continues);
+    };
   }
 
   /**
@@ -114,13 +125,14 @@ final class CompactionPlanner {
     if (compaction.purgedEnd() > points.last().purgedEnd()) {
       points.storePurgedEndSync(compaction.purgedEnd());
     }
-    boolean swapped = swap(compaction.group(), compaction.written());
-    if (swapped) {
-      compaction.swapped();
-    } else {
-      compaction.abandon();
+    Compaction.Group group = compaction.group();
+    if (indexOf(group) < 0) {
+      compaction.stop();
+      return false;
     }
-    return swapped;
+    SegmentWriter written = compaction.written();
+    compaction.endGroup(); // if the swap fails, recovery may need the file to complete it
+    return swap(group, written);
   }
 
   /**
@@ -129,10 +141,8 @@ final class CompactionPlanner {
    */
   boolean swap(Compaction.Group group, SegmentWriter written) {
     List<Segment> sources = group.sources().stream().map(Compaction.Source::segment).toList();
-    int first = logState.segments.indexOf(sources.getFirst());
-    if (first < 0
-        || first + sources.size() >= logState.segments.size()
-        || !logState.segments.subList(first, first + sources.size()).equals(sources)) {
+    int first = indexOf(group);
+    if (first < 0) {
       return false;
     }
     long modifiedMs = logState.disk.modifiedMs(logState.pathOf(sources.getLast()));
@@ -150,6 +160,30 @@ final class CompactionPlanner {
     // Records without a timestamp expire by this time, which a rewrite must not renew.
     logState.disk.setModifiedMs(logState.pathOf(into), modifiedMs);
     return true;
+  }
+
+  /**
+   * Returns the index of the group's first segment, or -1 if the log no longer contains the group.
+   */
+  private int indexOf(Compaction.Group group) {
+    List<Segment> sources = group.sources().stream().map(Compaction.Source::segment).toList();
+    int first = logState.indexOf(sources.getFirst().base());
+    int end = first + sources.size();
+    return end < logState.segments.size() && logState.segments.subList(first, end).equals(sources)
+        ? first
+        : -1;
+  }
+
+  /** See {@link PartitionLog#skipDeleted}. */
+  void skipDeleted(Compaction compaction) {
+    if (compaction
+        .lastSource()
+        .filter(last -> indexOf(new Compaction.Group(List.of(last))) < 0)
+        .isPresent()) {
+      compaction.stop();
+    } else {
+      compaction.skipTo(logState.segments.getFirst().base());
+    }
   }
 
   /**

@@ -251,8 +251,7 @@ public final class LogRepair {
     if (!isWhole || segment.base() >= points.lastBase()) {
       return Optional.empty();
     }
-    var source =
-        new Compaction.Source(segment, segment.file(), logState.endOf(index), segment.sizeBytes());
+    var source = new Compaction.Source(segment, logState.endOf(index), segment.sizeBytes());
     AbortedIndex aborted = logState.readWithIndexRetry(() -> logState.aborted(index));
     return Optional.of(new SegmentRewrite(logState, source, aborted, patches));
   }

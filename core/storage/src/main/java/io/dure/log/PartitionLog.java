@@ -3,6 +3,8 @@ package io.dure.log;
 import io.dure.base.Disk;
 import io.dure.base.DiskFile;
 import io.dure.log.compaction.Compaction;
+import io.dure.log.compaction.CompactionDemand;
+import io.dure.log.compaction.CompactionLimits;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.format.UnreadableBatch;
@@ -508,11 +510,11 @@ public final class PartitionLog implements AutoCloseable {
   // ---- compaction ----
 
   /**
-   * Returns the compaction priority, given that all records below {@code committed} (exclusive) are
-   * committed. 0 means that no compaction is due; larger values are more urgent.
+   * Returns the need for compaction, given that all records below {@code committed} (exclusive) are
+   * committed.
    */
-  public double compactionPriority(long committed, long wallMs) {
-    return compactions().priority(committed, wallMs);
+  public CompactionDemand compactionDemand(long committed, long wallMs) {
+    return compactions().demand(committed, wallMs);
   }
 
   /**
@@ -520,19 +522,18 @@ public final class PartitionLog implements AutoCloseable {
    * most one compaction may run at a time.
    */
   public Optional<Compaction> beginCompaction(long committed, long wallMs) {
-    return beginCompaction(committed, wallMs, Compaction.MAX_KEYS, Long.MAX_VALUE);
+    return beginCompaction(committed, wallMs, CompactionLimits.MAX, Long.MAX_VALUE);
   }
 
   /**
-   * Like {@link #beginCompaction(long, long)}, but tracks at most {@code maxKeys} keys. The next
-   * compaction continues with the remaining keys.
+   * Like {@link #beginCompaction(long, long)}, but within limits.
    *
    * @param cleanedByOthers the lowest {@link #cleanedEnd} of the other replicas; tombstones and
    *     markers at or after this offset are retained
    */
   public Optional<Compaction> beginCompaction(
-      long committed, long wallMs, int maxKeys, long cleanedByOthers) {
-    return compactions().begin(committed, wallMs, maxKeys, purgeGuard.limit(cleanedByOthers));
+      long committed, long wallMs, CompactionLimits limits, long cleanedByOthers) {
+    return compactions().begin(committed, wallMs, limits, purgeGuard.limit(cleanedByOthers));
   }
 
   /**
@@ -549,6 +550,11 @@ public final class PartitionLog implements AutoCloseable {
    */
   public boolean swap(Compaction compaction) {
     return compactions().swap(compaction);
+  }
+
+  /** Tells a compaction, after each of its steps, which of its sources the log has deleted. */
+  public void skipDeleted(Compaction compaction) {
+    compactions().skipDeleted(compaction);
   }
 
   /** Records the end of a compaction. */

@@ -1,6 +1,7 @@
 package io.dure.log;
 
 import io.dure.base.DiskException;
+import io.dure.base.DiskFile;
 import io.dure.log.compaction.Compaction;
 import io.dure.log.compaction.SegmentWriter;
 import io.dure.log.format.BatchFormat;
@@ -27,6 +28,7 @@ public final class SegmentRewrite implements Runnable {
   public record Patch(Damage damage, ByteBuffer batches) {}
 
   private final Compaction.Source source;
+  private final DiskFile file;
   private final List<Patch> patches;
   private final EpochHistory history;
   private final SegmentWriter writer;
@@ -39,6 +41,7 @@ public final class SegmentRewrite implements Runnable {
   SegmentRewrite(
       LogState log, Compaction.Source source, AbortedIndex aborted, List<Patch> patches) {
     this.source = source;
+    this.file = source.segment().file();
     this.patches = List.copyOf(patches);
     this.history = log.history();
     this.writer = new SegmentWriter(log.disk, log.directory, group(), log.settings());
@@ -109,7 +112,7 @@ public final class SegmentRewrite implements Runnable {
   }
 
   private void copy(int start, int limit, long offset) {
-    var from = new BatchReader(source.file(), start, limit, offset, history);
+    var from = new BatchReader(file, start, limit, offset, history);
     while (from.hasMore()) {
       append(from.next());
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Modified;
 import io.dure.log.compaction.Compaction;
+import io.dure.log.compaction.CompactionLimits;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.LogFixture;
@@ -148,7 +149,12 @@ class CompactionPowerLossTest {
     /** Compacts the flushed records, which this test treats as committed. */
     private void compact() {
       if (compaction.isEmpty()) {
-        compaction = log.beginCompaction(flushedEnd, nowMs, maxKeys, Long.MAX_VALUE);
+        compaction =
+            log.beginCompaction(
+                flushedEnd,
+                nowMs,
+                new CompactionLimits(maxKeys, 16L * maxKeys, 4L * maxKeys),
+                Long.MAX_VALUE);
         touchedEnd = compaction.isPresent() ? Math.max(touchedEnd, flushedEnd) : touchedEnd;
       }
       compaction.ifPresent(this::advanceCompaction);
@@ -159,10 +165,12 @@ class CompactionPowerLossTest {
         log.swap(running);
       } else if (!running.isDone()) {
         running.work();
+        log.skipDeleted(running);
         assertThat(running.failure()).isEmpty();
       }
       if (running.isDone()) {
         log.compacted(running);
+        running.close();
         compaction = Optional.empty();
         verify();
       }
@@ -190,7 +198,7 @@ class CompactionPowerLossTest {
         log.flushed(ticket);
       }
       tickets.clear();
-      compaction.ifPresent(Compaction::abandon);
+      compaction.ifPresent(Compaction::close);
       compaction = Optional.empty();
       log.close();
       log = PartitionLog.open(disk, DIRECTORY, settings);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Modified;
 import io.dure.log.compaction.Compaction;
+import io.dure.log.compaction.CompactionLimits;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.ControlBatch;
 import io.dure.log.format.LogFixture;
@@ -55,7 +56,8 @@ class PurgeGuardTest {
     LogFixture.flush(log);
     log.producers().committedTo(log.endOffset());
     Compaction compaction =
-        log.beginCompaction(log.endOffset(), 1_000, 100, cleanedByOthers).orElseThrow();
+        log.beginCompaction(log.endOffset(), 1_000, CompactionLimits.MAX, cleanedByOthers)
+            .orElseThrow();
     while (!compaction.isDone()) {
       compaction.work();
       if (compaction.isReady()) {

@@ -17,6 +17,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.BackupAdminRequest.DescribeBackup;
+import io.dure.rpc.CompactionBacklog;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -117,6 +118,7 @@ public final class MetricsPage implements Page {
         "dure_scrub_mended",
         "Corrupt log ranges repaired from another replica",
         nodeMetrics.scrub().repaired());
+    compaction(page, nodeMetrics.compaction());
     page.histogram(
         "dure_commit_seconds",
         "Time from an append until it is committed by a majority",
@@ -292,6 +294,21 @@ public final class MetricsPage implements Page {
         "dure_peer_timeouts",
         "Connections to other brokers that were replaced because no data arrived",
         links.timeouts());
+  }
+
+  private static void compaction(Series page, CompactionBacklog backlog) {
+    page.gauge(
+        "dure_compaction_backlog_bytes",
+        "Uncompacted bytes of the logs for which a compaction is due or running",
+        backlog.dirtyBytes());
+    page.gauge(
+        "dure_compaction_delay_seconds",
+        "Longest time for which the compaction of a log has been due",
+        backlog.delayMs() / 1e3);
+    page.gauge(
+        "dure_compaction_blocked_logs",
+        "Logs that cannot be compacted for lack of disk space or after a disk error",
+        backlog.withoutSpace() + backlog.failed());
   }
 
   private static void memory(Series page, List<MemoryUse> budgets) {

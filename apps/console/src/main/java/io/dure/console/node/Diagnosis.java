@@ -4,6 +4,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.config.Feature;
 import io.dure.config.TopicKeys;
+import io.dure.doctor.BacklogCheck;
 import io.dure.doctor.BackupCheck;
 import io.dure.doctor.Checkup;
 import io.dure.doctor.Finding;
@@ -61,6 +62,13 @@ final class Diagnosis {
     findings.addAll(lag());
     findings.addAll(backup());
     findings.addAll(tiers());
+    survey
+        .nodes()
+        .forEach((id, report) ->
+            report
+                .status()
+                .compaction()
+                .ifPresent(it -> findings.addAll(BacklogCheck.of(id.value(), it))));
     if (canFinalize(survey.image())) {
       findings.add(Finding.of(Code.UPGRADE_NOT_FINALIZED, Severity.LOW));
     }

@@ -1,6 +1,7 @@
 package io.dure.console.node;
 
 import io.dure.base.Latencies;
+import io.dure.rpc.CompactionBacklog;
 import java.util.Map;
 
 /**
@@ -36,6 +37,7 @@ public record NodeMetrics(
     long rejected,
     long readBytes,
     Scrub scrub,
+    CompactionBacklog compaction,
     Latencies commits,
     Latencies flushes,
     int directLogs,

@@ -9,6 +9,7 @@ import io.dure.config.Feature;
 import io.dure.console.FakeNode;
 import io.dure.doctor.Finding;
 import io.dure.doctor.Finding.Code;
+import io.dure.doctor.FindingTexts;
 import io.dure.doctor.SampleBackup;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.MetadataRecord;
@@ -18,6 +19,7 @@ import io.dure.model.MirrorPhase;
 import io.dure.model.QueueProblem;
 import io.dure.rpc.AdminRequest.ListLagProblems;
 import io.dure.rpc.BackupAdminRequest.DescribeTiers;
+import io.dure.rpc.CompactionBacklog;
 import io.dure.rpc.MirrorAdminRequest.DescribeMirrors;
 import java.util.ArrayList;
 import java.util.List;
@@ -260,5 +262,21 @@ class DoctorTest {
 
     assertThat(surveys).hasValue(2);
     assertThat(results).hasSize(5).allMatch(it -> it.contains(Code.BROKER_AWAY));
+  }
+
+  @Test
+  void compactionBacklogIsReportedIfItIsOldOrBlocked() {
+    node.compaction = Map.of(NodeId.of(2), new CompactionBacklog(3, 5 << 20, 3_599_999, 0, 0));
+    assertThat(codes()).isEmpty();
+
+    node.compaction = Map.of(NodeId.of(2), new CompactionBacklog(3, 5 << 20, 3_600_000, 0, 0));
+    assertThat(findings())
+        .map(FindingTexts.ENGLISH::description)
+        .containsExactly(
+            "Broker 2 has 5 MiB to compact in 3 partitions, due for up to 60 minutes.");
+
+    node.compaction = Map.of(NodeId.of(2), new CompactionBacklog(3, 5 << 20, 0, 2, 1));
+    assertThat(facts(Code.COMPACTION_LACKS_SPACE)).containsEntry("count", "2");
+    assertThat(facts(Code.COMPACTION_FAILED)).containsEntry("count", "1");
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Latencies;
 import io.dure.console.FakeNode;
+import io.dure.rpc.CompactionBacklog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,7 @@ class HistoryTest {
             0,
             0,
             scrub,
+            CompactionBacklog.NONE,
             commits.copy(),
             flushes.copy(),
             0,

@@ -261,6 +261,7 @@ public final class InProcessNodeView implements LocalNode {
             partitions.scrub().readBytes(),
             partitions.scrub().damages(),
             partitions.scrub().repaired()),
+        partitions.compaction(),
         partitions.commits(),
         flusher.latencies(),
         node.get().map(Node::directLogs).orElse(0),

@@ -171,7 +171,8 @@ class AdminApiTest {
             Optional.empty(),
             List.of(),
             Optional.empty(),
-            List.of());
+            List.of(),
+            Optional.empty());
 
     assertThat(status.memory()).containsExactly(known);
   }

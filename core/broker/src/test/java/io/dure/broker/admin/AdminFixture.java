@@ -44,7 +44,8 @@ public final class AdminFixture {
           Optional.empty(),
           List.of(),
           Optional.of("0.2.0"),
-          List.of(new LinkFailure(1, 3, 6_000)));
+          List.of(new LinkFailure(1, 3, 6_000)),
+          Optional.empty());
 
   /** The join token that every request creates. */
   String token = "secret";

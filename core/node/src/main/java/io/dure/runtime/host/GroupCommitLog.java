@@ -287,7 +287,7 @@ public final class GroupCommitLog {
   /** Frees the disk space of deleted segments, and starts any flush that is due. */
   public void onTick(long nowMs) {
     durability.onTick(nowMs);
-    if (!durability.isWorking() && !compacting && !isClosing()) {
+    if (!durability.isWorking() && !isClosing()) {
       log.takeExpiredFiles(nowMs).forEach(log.files().remover()::close);
     }
   }

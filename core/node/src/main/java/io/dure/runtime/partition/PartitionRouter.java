@@ -485,6 +485,7 @@ public final class PartitionRouter implements Partitions {
         .execute(() -> {
           loopReplicas.metrics().setTraffic(loopReplicas.traffic().total());
           loopReplicas.metrics().setReplicaCount(loopReplicas.hosts().size());
+          loopReplicas.metrics().setCompaction(loopReplicas.compactor().backlog());
           sum.add(loopReplicas.metrics());
           addMetrics(index + 1, sum, caller, done);
         });

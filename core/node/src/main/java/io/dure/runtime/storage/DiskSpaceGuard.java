@@ -42,6 +42,7 @@ public final class DiskSpaceGuard {
   private final boolean sized;
 
   private final AtomicLong freeBytes = new AtomicLong();
+  private long claimedBytes;
   private volatile long refreshBelow;
   private volatile boolean low;
   private volatile boolean isMeasured;
@@ -168,5 +169,28 @@ public final class DiskSpaceGuard {
    */
   public boolean acceptsReplication(long bytes) {
     return !belowHalf && !checkOutOfFiles() && freeBytes.get() - bytes >= reserve / 2;
+  }
+
+  /**
+   * Returns whether the reserve would remain after all claims and {@code bytes} more were written.
+   */
+  public synchronized boolean hasRoomFor(long bytes) {
+    return !isLow() && freeBytes.get() - claimedBytes - bytes >= reserve;
+  }
+
+  /**
+   * Claims space for work that frees it again. Only a sole claim may reach into the reserve, so
+   * that a full disk can still be compacted.
+   */
+  public synchronized boolean tryClaim(long bytes) {
+    boolean fits = hasRoomFor(bytes) || (claimedBytes == 0 && acceptsReplication(bytes));
+    if (fits) {
+      claimedBytes += bytes;
+    }
+    return fits;
+  }
+
+  public synchronized void releaseClaim(long bytes) {
+    claimedBytes -= bytes;
   }
 }

@@ -142,4 +142,17 @@ class DiskSpaceGuardTest {
     disk.capacity(5_000);
     assertThat(guard.isNearlyFull()).isFalse();
   }
+
+  @Test
+  void onlyASoleClaimReachesIntoTheReserve() {
+    DiskSpaceGuard guard = withFreeBytes(2_000);
+    assertThat(guard.tryClaim(600)).isTrue();
+    assertThat(guard.tryClaim(401)).isFalse();
+    assertThat(guard.tryClaim(400)).isTrue();
+
+    guard.releaseClaim(1_000);
+    assertThat(guard.tryClaim(1_501)).isFalse();
+    assertThat(guard.tryClaim(1_500)).isTrue();
+    assertThat(guard.tryClaim(1)).isFalse();
+  }
 }

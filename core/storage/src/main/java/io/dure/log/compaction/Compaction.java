@@ -2,32 +2,29 @@ package io.dure.log.compaction;
 
 import io.dure.base.Disk;
 import io.dure.base.DiskException;
-import io.dure.base.DiskFile;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.BatchRecords;
-import io.dure.log.format.EmptyBatch;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.format.UnreadableBatch;
 import io.dure.log.producer.RememberedBatches;
-import io.dure.log.producer.TransactionScan;
 import io.dure.log.segment.AbortedTxn;
-import io.dure.log.segment.BatchReader;
 import io.dure.log.segment.Segment;
 import io.dure.log.settings.LogSettings;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.kafka.common.record.internal.Record;
+import java.util.function.Predicate;
 
 /**
- * A single compaction of a log. It finds the last offset of each key in the segments that were
- * never cleaned, and then rewrites all segments from the log's start up to there, merging small
- * ones. Created by {@link PartitionLog#beginCompaction}. {@link #work} blocks briefly on each call
- * and may run on any thread, but not concurrently. When a segment is ready, the log's event loop
- * installs it with {@link PartitionLog#swap}.
+ * A single compaction of a log. It finds the superseded records ({@link KeySearch}), and then
+ * rewrites each segment that changes, merging small ones ({@link GroupRewrite}). Created by {@link
+ * PartitionLog#beginCompaction}. {@link #work} blocks briefly on each call and may run on any
+ * thread, but not concurrently. When a segment is ready, the log's event loop installs it with
+ * {@link PartitionLog#swap}.
  *
  * <pre>
  *   Finding keys ─▶ Writing a group ─▶ Ready ── swap ─▶ Writing the next … ─▶ Done
@@ -36,25 +33,24 @@ import org.apache.kafka.common.record.internal.Record;
  * <p>All source segments are closed, flushed and committed, so they are never truncated.
  */
 public final class Compaction {
-  /** The number of bytes read by one call to {@link #work}. */
-  private static final int STEP_BYTES = 1 << 20;
+  /** The cost of one call to {@link #work}. The unit is the cost of reading one byte. */
+  static final long STEP_COST = 16 << 20;
 
-  /**
-   * The maximum number of keys tracked at a time. If there are more, the compaction stops early and
-   * the next compaction continues.
-   */
-  public static final int MAX_KEYS = 700_000;
+  /** The cost of decoding or sorting one record. */
+  static final long RECORD_COST = 128;
 
-  /** Returns the number of keys whose table uses at most about 5% of the heap. */
-  public static int maxKeys(long heapBytes) {
-    return Math.clamp(heapBytes / 1_400, 1, MAX_KEYS);
-  }
+  private static final int MIN_RECORD_BYTES = 7;
 
   /** A source segment as of the start of the compaction. */
-  public record Source(Segment segment, DiskFile file, long end, int sizeBytes) {
+  public record Source(Segment segment, long end, int sizeBytes) {
     public long base() {
       return segment.base();
     }
+  }
+
+  /** Reads an index of aborted transactions in the order of their markers, on any thread. */
+  public interface AbortedScan {
+    void scan(long fromMarker, Predicate<AbortedTxn> continues);
   }
 
   /** Adjacent segments that are merged into one. */
@@ -71,6 +67,7 @@ public final class Compaction {
   /**
    * The state of the log at the start of the compaction.
    *
+   * @param aborted the indexes of aborted transactions, from the first source to the end of the log
    * @param purgeLimit tombstones and markers are removed only below this offset (exclusive)
    */
   public record Start(
@@ -80,78 +77,135 @@ public final class Compaction {
       List<Source> sources,
       long cleanedEnd,
       EpochHistory history,
-      List<AbortedTxn> aborted,
+      List<AbortedScan> aborted,
       Map<Long, RememberedBatches> producers,
       long wallMs,
-      int maxKeys,
+      CompactionLimits limits,
       long purgeLimit) {}
 
-  /**
-   * Indicates that a source batch cannot be read. This fails only the compaction, whereas a failed
-   * write or flush takes the log offline.
-   */
-  private static final class Unreadable extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
-    Unreadable(DiskException cause) {
-      super(cause.getMessage(), cause);
-    }
-  }
-
   private final Start start;
-  private final KeyOffsets keys;
-  private final TransactionScan seenForKeys;
-  private final List<Source> dirty = new ArrayList<>();
-  private List<Group> groups = List.of();
-  private long keysEnd;
-  private boolean keysFound;
-  private int sourceAt;
-  private int groupAt;
-  private Optional<BatchReader> reader = Optional.empty();
+  private final AbortedTransactions aborted;
+  private final KeySearch search;
+
+  /** The sources that have been neither replaced, found unchanged nor deleted. */
+  private final ArrayDeque<Source> remaining;
+
+  private long firstBase;
   private Optional<CompactionFilter> filter = Optional.empty();
-  private Optional<SegmentWriter> writer = Optional.empty();
+  private Optional<GroupRewrite> rewrite = Optional.empty();
   private boolean ready;
-  private boolean changed;
-  private boolean done;
-  private Optional<String> failure = Optional.empty();
-
-  /** Base offset of the segment that is being read. */
-  private long reading;
-
-  private Optional<UnreadableBatch> unreadable = Optional.empty();
-
-  /**
-   * The keys of the current batch. They are all ignored if any of its records cannot be decoded.
-   */
-  private final List<KeyOffsets.Entry> notedKeys = new ArrayList<>();
+  private boolean stopped;
+  private Optional<SourceReader.Unreadable> failure = Optional.empty();
 
   public Compaction(Start start) {
     this.start = start;
-    this.keys = new KeyOffsets(start.maxKeys());
-    this.seenForKeys = new TransactionScan(start.aborted());
-    for (Source source : start.sources()) {
-      if (source.end() > start.cleanedEnd()) {
-        dirty.add(source);
-      }
-    }
-    this.keysEnd = start.sources().getLast().end();
+    this.aborted = new AbortedTransactions(start);
+    this.search = new KeySearch(start, aborted);
+    this.remaining = new ArrayDeque<>(start.sources());
+  }
+
+  /** Returns a batch's number of records, limited to the number that can be decoded. */
+  static int recordsOf(ByteBuffer batch) {
+    int bytes = BatchFormat.codec(batch, 0) == 0 ? batch.remaining() : BatchRecords.MAX_BATCH_BYTES;
+    return Math.clamp(BatchFormat.count(batch, 0), 0, bytes / MIN_RECORD_BYTES);
+  }
+
+  static long costOf(ByteBuffer batch) {
+    return batch.remaining() + recordsOf(batch) * RECORD_COST;
   }
 
   /**
    * Performs a bounded amount of work, blocking on disk I/O. Must not be called while {@link
    * #isReady} is true.
+   *
+   * @throws DiskException if a new or temporary file fails; for a source, see {@link #failure}
    */
   public void work() {
     try {
-      if (keysFound) {
+      if (search.isDone()) {
         write();
       } else {
-        findKeys();
+        search();
       }
-    } catch (Unreadable e) {
-      failure = Optional.of(String.valueOf(e.getMessage()));
-      done = true;
+    } catch (SourceReader.Unreadable e) {
+      failure = Optional.of(e);
     }
+  }
+
+  private void search() {
+    for (long cost = 0; cost < STEP_COST && !search.isDone(); ) {
+      cost += aborted.isLoaded() ? search.advance(firstBase) : aborted.load();
+    }
+  }
+
+  private void write() {
+    if (filter.isEmpty()) {
+      abandonRewrite();
+      filter =
+          Optional.of(
+              new CompactionFilter(
+                  search.result(),
+                  end(),
+                  start.purgeLimit(),
+                  aborted.scan(),
+                  start.producers(),
+                  start.wallMs(),
+                  start.settings().compactionSettings().tombstoneMs()));
+    }
+    if (rewrite.isEmpty()) {
+      rewrite = Optional.of(new GroupRewrite(start, nextGroup(), filter.get()));
+    }
+    GroupRewrite current = rewrite.get();
+    for (long cost = 0; cost < STEP_COST && current.hasMore(); ) {
+      cost += current.advance();
+    }
+    if (current.hasMore()) {
+      return;
+    }
+    if (current.writer().isPresent()) {
+      written().finish();
+      ready = true;
+    } else {
+      endGroup();
+    }
+  }
+
+  /** Returns the next adjacent segments that fit into a single one. */
+  private Group nextGroup() {
+    List<Source> group = new ArrayList<>();
+    long bytes = 0;
+    for (Source source : remaining) {
+      bytes += source.sizeBytes();
+      boolean fits =
+          bytes <= start.settings().segmentBytes()
+              && source.end() - remaining.element().base() <= Integer.MAX_VALUE;
+      if (!group.isEmpty() && (!fits || source.base() >= end())) {
+        break;
+      }
+      group.add(source);
+    }
+    return new Group(List.copyOf(group));
+  }
+
+  /**
+   * Continues without the segments that the log has deleted from its start, as if the compaction
+   * had begun afterwards. Otherwise retention could keep a long compaction from ever completing.
+   *
+   * @param base the base offset of the log's first segment
+   */
+  public void skipTo(long base) {
+    firstBase = base;
+    failure = failure.filter(it -> it.segment >= base);
+    while (!remaining.isEmpty() && remaining.element().end() <= base) {
+      remaining.remove();
+      filter = Optional.empty(); // it would miss the markers in the skipped batches
+      ready = false;
+    }
+  }
+
+  /** Returns the last source, unless it has been processed or deleted. */
+  public Optional<Source> lastSource() {
+    return Optional.ofNullable(remaining.peekLast());
   }
 
   /** Returns whether a segment is waiting to be installed by the log. */
@@ -159,8 +213,9 @@ public final class Compaction {
     return ready;
   }
 
+  /** Returns whether the compaction has ended. It must then be {@linkplain #close closed}. */
   public boolean isDone() {
-    return done;
+    return stopped || failure.isPresent() || isComplete();
   }
 
   /**
@@ -168,12 +223,12 @@ public final class Compaction {
    * have not been replaced yet are unchanged.
    */
   public Optional<String> failure() {
-    return failure;
+    return failure.map(it -> String.valueOf(it.getMessage()));
   }
 
   /** Returns the base offset of the segment that could not be read, if the compaction failed. */
   public long failedSegment() {
-    return reading;
+    return failure.orElseThrow().segment;
   }
 
   /**
@@ -181,202 +236,63 @@ public final class Compaction {
    * unchanged.
    */
   public Optional<UnreadableBatch> unreadable() {
-    return unreadable;
+    return search.unreadable();
   }
 
   /** Returns whether all groups have been processed. */
   public boolean isComplete() {
-    return keysFound && groupAt == groups.size();
+    return remaining.isEmpty() || remaining.element().base() >= end();
   }
 
   /** Returns the offset (exclusive) up to which the log is clean once the compaction completes. */
   public long end() {
-    return keysEnd;
+    return search.end();
   }
 
   /**
    * Returns the offset (exclusive) below which tombstones and markers may have been removed from
-   * the segments written so far, or 0 if none were removed.
+   * the segment that is ready, or 0 if none were removed.
    */
   public long purgedEnd() {
     return filter.filter(CompactionFilter::hasPurged).isPresent() ? start.purgeLimit() : 0;
   }
 
-  // ---- keys ----
-
-  private void findKeys() {
-    int budget = STEP_BYTES;
-    while (budget > 0 && sourceAt < dirty.size()) {
-      Source source = dirty.get(sourceAt);
-      BatchReader batches = readerOf(source);
-      while (budget > 0 && batches.hasMore()) {
-        ByteBuffer batch = nextOf(batches);
-        budget -= batch.remaining();
-        if (keys.isFull()) {
-          keysEnd = BatchFormat.baseOffset(batch, 0);
-          sourceAt = dirty.size();
-          reader = Optional.empty();
-          break;
-        }
-        if (BatchFormat.endOffset(batch, 0) > start.cleanedEnd()) {
-          noteKeys(batch);
-        }
-      }
-      if (reader.isPresent() && !batches.hasMore()) {
-        sourceAt++;
-        reader = Optional.empty();
-      }
-    }
-    if (sourceAt >= dirty.size()) {
-      keysFound = true;
-      sourceAt = 0;
-      groups = grouped();
-      done = groups.isEmpty();
-      filter =
-          Optional.of(
-              new CompactionFilter(
-                  keys,
-                  keysEnd,
-                  start.purgeLimit(),
-                  new TransactionScan(start.aborted()),
-                  start.producers(),
-                  start.wallMs(),
-                  start.settings().compactionSettings().tombstoneMs()));
-    }
-  }
-
-  private void noteKeys(ByteBuffer batch) {
-    long lastOffset = BatchFormat.endOffset(batch, 0) - 1;
-    long producer = BatchFormat.producerId(batch, 0);
-    if (BatchFormat.isControl(batch, 0)) {
-      seenForKeys.onMarkerRead(lastOffset, producer);
-    } else if (!seenForKeys.onBatchRead(
-        lastOffset, producer, BatchFormat.isTransactional(batch, 0))) {
-      notedKeys.clear();
-      Optional<String> flaw =
-          BatchRecords.read(batch, 0, BatchRecords.Extent.WHOLE_RECORDS, this::noteKey);
-      if (flaw.isEmpty()) {
-        notedKeys.forEach(keys::put);
-      } else if (unreadable.isEmpty()) {
-        unreadable = Optional.of(new UnreadableBatch(BatchFormat.baseOffset(batch, 0), flaw.get()));
-      }
-    }
-  }
-
-  private boolean noteKey(Record record) {
-    if (record.hasKey()) {
-      notedKeys.add(keys.entry(record.key(), record.offset()));
-    }
-    return true;
-  }
-
-  private static ByteBuffer nextOf(BatchReader batches) {
-    try {
-      return batches.next();
-    } catch (DiskException e) {
-      throw new Unreadable(e);
-    }
-  }
-
-  private BatchReader readerOf(Source source) {
-    reading = source.base();
-    if (reader.isEmpty()) {
-      reader =
-          Optional.of(
-              new BatchReader(
-                  source.file(), 0, source.sizeBytes(), source.base(), start.history()));
-    }
-    return reader.get();
-  }
-
-  /** Groups adjacent segments that fit into a single segment. */
-  private List<Group> grouped() {
-    List<Group> found = new ArrayList<>();
-    List<Source> group = new ArrayList<>();
-    long bytes = 0;
-    for (Source source : start.sources()) {
-      if (source.base() >= keysEnd) {
-        break;
-      }
-      boolean fits =
-          bytes + source.sizeBytes() <= start.settings().segmentBytes()
-              && (group.isEmpty() || source.end() - group.getFirst().base() <= Integer.MAX_VALUE);
-      if (!group.isEmpty() && !fits) {
-        found.add(new Group(List.copyOf(group)));
-        group.clear();
-        bytes = 0;
-      }
-      group.add(source);
-      bytes += source.sizeBytes();
-    }
-    if (!group.isEmpty()) {
-      found.add(new Group(List.copyOf(group)));
-    }
-    return List.copyOf(found);
-  }
-
-  // ---- writing ----
-
-  private void write() {
-    Group group = groups.get(groupAt);
-    if (writer.isEmpty()) {
-      writer =
-          Optional.of(new SegmentWriter(start.disk(), start.directory(), group, start.settings()));
-      changed = group.sources().size() > 1;
-    }
-    SegmentWriter to = writer.get();
-    int budget = STEP_BYTES;
-    while (budget > 0 && sourceAt < group.sources().size()) {
-      BatchReader batches = readerOf(group.sources().get(sourceAt));
-      while (budget > 0 && batches.hasMore()) {
-        ByteBuffer batch = nextOf(batches);
-        budget -= batch.remaining();
-        ByteBuffer left = filter.orElseThrow().apply(batch);
-        changed |= !left.equals(batch) && !EmptyBatch.is(batch, 0);
-        to.append(batch, left);
-      }
-      if (!batches.hasMore()) {
-        sourceAt++;
-        reader = Optional.empty();
-      }
-    }
-    if (sourceAt == group.sources().size()) {
-      if (changed) {
-        to.finish();
-        ready = true;
-      } else {
-        to.abandon();
-        nextGroup();
-      }
-    }
-  }
-
   public Group group() {
-    return groups.get(groupAt);
+    return rewrite.orElseThrow().group();
   }
 
   /** Returns the segment that replaces {@link #group}. */
   public SegmentWriter written() {
-    return writer.orElseThrow();
+    return rewrite.flatMap(GroupRewrite::writer).orElseThrow();
   }
 
-  /** Called after the log has installed the compacted segment. */
-  public void swapped() {
+  /** Moves on to the next group. A segment that was ready belongs to the log from now on. */
+  public void endGroup() {
+    group().sources().forEach(_ -> remaining.remove());
+    rewrite = Optional.empty();
     ready = false;
-    nextGroup();
   }
 
-  /** Aborts the compaction because the log no longer contains the source segments or is closing. */
-  public void abandon() {
-    writer.ifPresent(SegmentWriter::abandon);
+  /** Ends the compaction, because the log no longer contains its sources. */
+  public void stop() {
+    stopped = true;
     ready = false;
-    done = true;
+    failure = Optional.empty();
   }
 
-  private void nextGroup() {
-    writer = Optional.empty();
-    sourceAt = 0;
-    groupAt++;
-    done = groupAt == groups.size();
+  /** Deletes the temporary files and any unfinished segment. Blocks while the device frees them. */
+  public void close() {
+    stopped = true;
+    ready = false;
+    try (aborted;
+        search) {
+      abandonRewrite();
+    }
+  }
+
+  private void abandonRewrite() {
+    Optional<GroupRewrite> unfinished = rewrite;
+    rewrite = Optional.empty();
+    unfinished.ifPresent(GroupRewrite::abandon);
   }
 }

@@ -1,5 +1,6 @@
 package io.dure.log.compaction;
 
+import io.dure.base.DiskException;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.BatchRecords;
 import io.dure.log.format.EmptyBatch;
@@ -7,6 +8,7 @@ import io.dure.log.producer.RememberedBatches;
 import io.dure.log.producer.TransactionScan;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -24,7 +26,7 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
  * An empty batch is retained if it is needed to restore producer state.
  */
 final class CompactionFilter {
-  private final KeyOffsets keys;
+  private final Predicate<Record> superseded;
   private final long keysEnd;
   private final long purgeLimit;
   private final TransactionScan transactions;
@@ -37,20 +39,20 @@ final class CompactionFilter {
   private long nextOffset;
 
   /**
-   * @param keys the last offset of each key among the dirty records below {@code keysEnd}
-   *     (exclusive)
+   * @param superseded tests whether a later record below {@code keysEnd} (exclusive) has the same
+   *     key
    * @param purgeLimit tombstones and markers at or after this offset are retained regardless of
    *     their age
    */
   CompactionFilter(
-      KeyOffsets keys,
+      Predicate<Record> superseded,
       long keysEnd,
       long purgeLimit,
       TransactionScan transactions,
       Map<Long, RememberedBatches> producers,
       long wallMs,
       long tombstoneMs) {
-    this.keys = keys;
+    this.superseded = superseded;
     this.keysEnd = keysEnd;
     this.purgeLimit = purgeLimit;
     this.transactions = transactions;
@@ -77,6 +79,8 @@ final class CompactionFilter {
           .filterTo(filter, room, BufferSupplier.NO_CACHING, BatchRecords.MAX_RECORD_BYTES)
           .outputBuffer()
           .flip();
+    } catch (DiskException e) {
+      throw e; // a temporary file has failed, not the batch
     } catch (RuntimeException | StackOverflowError e) { // how the library reports malformed data
       return discarding ? emptied(records.batches().iterator().next()) : batch.duplicate();
     }
@@ -152,7 +156,7 @@ final class CompactionFilter {
       if (batch.isControlBatch() || record.offset() >= keysEnd) {
         return true;
       }
-      if (!record.hasKey() || keys.get(record.key()) > record.offset()) {
+      if (!record.hasKey() || superseded.test(record)) {
         return false;
       }
       return record.hasValue() || !purge(batch);

@@ -1,19 +1,20 @@
 package io.dure.log.producer;
 
 import io.dure.log.segment.AbortedTxn;
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Determines, during a scan of a log, which batches belong to aborted transactions and whether a
  * marker still has data before it. Every batch must be passed in order.
  */
 public final class TransactionScan {
-  private final ArrayDeque<AbortedTxn> upcomingAborted;
+  private final Supplier<Optional<AbortedTxn>> abortedTxns;
+  private Optional<AbortedTxn> upcoming;
 
   /** Producers in an aborted transaction, and whether any batch of it was seen. */
   private final Map<Long, Boolean> aborted = new HashMap<>();
@@ -21,10 +22,12 @@ public final class TransactionScan {
   private final Set<Long> committed = new HashSet<>();
 
   /**
-   * @param abortedTxns ordered by first offset
+   * @param abortedTxns returns the next transaction in the order of first offsets, or empty after
+   *     the last
    */
-  public TransactionScan(List<AbortedTxn> abortedTxns) {
-    upcomingAborted = new ArrayDeque<>(abortedTxns);
+  public TransactionScan(Supplier<Optional<AbortedTxn>> abortedTxns) {
+    this.abortedTxns = abortedTxns;
+    this.upcoming = abortedTxns.get();
   }
 
   /**
@@ -54,8 +57,9 @@ public final class TransactionScan {
   }
 
   private void begin(long lastOffset) {
-    while (!upcomingAborted.isEmpty() && upcomingAborted.peek().firstOffset() <= lastOffset) {
-      AbortedTxn next = upcomingAborted.remove();
+    while (upcoming.isPresent() && upcoming.get().firstOffset() <= lastOffset) {
+      AbortedTxn next = upcoming.get();
+      upcoming = abortedTxns.get();
       // A transaction that ended before the scan began has no marker in it.
       if (next.lastOffset() >= lastOffset) {
         aborted.put(next.producerId(), false);

@@ -235,7 +235,7 @@ class LogSettingsTest {
     compact(log, 5, 10_000);
 
     assertThat(offsets(log)).containsExactly(3L, 4L); // 3 is the last offset that can be compacted
-    assertThat(ofOneKey(CompactionSettings.OFF, 5).compactionPriority(5, 10_000)).isZero();
+    assertThat(ofOneKey(CompactionSettings.OFF, 5).compactionDemand(5, 10_000).priority()).isZero();
   }
 
   @Test
@@ -246,12 +246,12 @@ class LogSettingsTest {
         Modified.of(log.settings())
             .with(LogSettings::compactionSettings, compacting(0.3, 0, Long.MAX_VALUE, 0))
             .get());
-    assertThat(log.compactionPriority(6, 100_000)).isPositive();
+    assertThat(log.compactionDemand(6, 100_000).priority()).isPositive();
     log.settings(
         Modified.of(log.settings())
             .with(LogSettings::compactionSettings, compacting(0.9, 0, Long.MAX_VALUE, 0))
             .get());
-    assertThat(log.compactionPriority(6, 100_000)).isZero();
+    assertThat(log.compactionDemand(6, 100_000).priority()).isZero();
   }
 
   /** Returns a log with one compacted segment, one compactable segment and an active segment. */
@@ -267,8 +267,8 @@ class LogSettingsTest {
   void minCompactionLagProtectsRecentRecords() {
     PartitionLog log = ofOneKey(compacting(0, 60_000, Long.MAX_VALUE, 0), 5);
 
-    assertThat(log.compactionPriority(5, 10_000)).isZero();
-    assertThat(log.compactionPriority(5, 100_000)).isPositive();
+    assertThat(log.compactionDemand(5, 10_000).priority()).isZero();
+    assertThat(log.compactionDemand(5, 100_000).priority()).isPositive();
   }
 
   @Test
@@ -280,8 +280,8 @@ class LogSettingsTest {
             .with(LogSettings::compactionSettings, compacting(0.9, 0, 60_000, 0))
             .get());
 
-    assertThat(log.compactionPriority(6, 20_000)).isZero();
-    assertThat(log.compactionPriority(6, 100_000)).isPositive();
+    assertThat(log.compactionDemand(6, 20_000).priority()).isZero();
+    assertThat(log.compactionDemand(6, 100_000).priority()).isPositive();
   }
 
   @Test
@@ -302,8 +302,8 @@ class LogSettingsTest {
     log.appendAsLeader(LogFixture.batch(1, 200, 61_000), EPOCH, 0);
     LogFixture.flush(log);
 
-    assertThat(log.compactionPriority(7, 80_999)).isLessThanOrEqualTo(1);
-    assertThat(log.compactionPriority(7, 81_000)).isGreaterThan(1);
+    assertThat(log.compactionDemand(7, 80_999).priority()).isLessThanOrEqualTo(1);
+    assertThat(log.compactionDemand(7, 81_000).priority()).isGreaterThan(1);
   }
 
   @Test

@@ -9,11 +9,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.NodeId;
 import io.dure.log.segment.LogSlice;
 import io.dure.replication.ReplicaMessage;
+import io.dure.rpc.CompactionBacklog;
 import io.dure.rpc.PeerRequest.CompactedRepair;
+import io.dure.runtime.partition.repair.Compactor;
 import io.dure.runtime.partition.repair.RepairRequests;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.sim.DiskCopy;
+import io.dure.sim.SimDisk;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -314,5 +317,31 @@ class CompactedReplicasTest {
     cluster.nodes.runForMs(1_000);
 
     assertThat(cluster.log(ONE).cleanedEnd()).isPositive();
+  }
+
+  @Test
+  void backlogShowsALackOfSpaceUntilTheLogIsCompacted() {
+    var cluster = new CompactedCluster("orders");
+    cluster.setCleanerBackoffMs(3_600_000);
+    for (int i = 0; i < 20; i++) {
+      cluster.put("key", "x".repeat(10_000));
+    }
+    cluster.commitTransactionsFor(2);
+    SimDisk disk = cluster.nodes.disk(ONE);
+    Compactor compactor = cluster.nodes.node(ONE).replicasByLoop().getFirst().compactor();
+    long capacity = disk.totalBytes();
+    disk.capacity(disk.usedBytes() + 150_000);
+    cluster.nodes.runForMs(1_000);
+
+    cluster.setCleanerBackoffMs(100);
+    cluster.nodes.runForMs(3_000);
+    assertThat(compactor.backlog().withoutSpace()).isEqualTo(1);
+    assertThat(compactor.backlog().dirtyBytes()).isGreaterThan(200_000);
+    assertThat(compactor.backlog().delayMs()).isBetween(2_500L, 3_500L);
+
+    disk.capacity(capacity);
+    cluster.nodes.runForMs(3_000);
+    assertThat(compactor.backlog()).isEqualTo(CompactionBacklog.NONE);
+    assertThat(cluster.log(ONE).sizeBytes()).isLessThan(20_000);
   }
 }

@@ -5,6 +5,7 @@ import io.dure.base.Modified;
 import io.dure.log.FlushTicket;
 import io.dure.log.PartitionLog;
 import io.dure.log.compaction.Compaction;
+import io.dure.log.compaction.CompactionLimits;
 import io.dure.log.format.LogRecord;
 import io.dure.log.segment.AbortedTxn;
 import io.dure.log.segment.LogSlice;
@@ -144,7 +145,7 @@ final class CompactedReplica {
       throw new Violation(name + " discards its log repeatedly");
     }
     discards++;
-    compaction.ifPresent(Compaction::abandon);
+    compaction.ifPresent(Compaction::close);
     compaction = Optional.empty();
     log.resetTo(0, leader.log.producersAtStart());
     committed = 0;
@@ -199,7 +200,7 @@ final class CompactedReplica {
   }
 
   void closeAndOpen() {
-    compaction.ifPresent(Compaction::abandon);
+    compaction.ifPresent(Compaction::close);
     compaction = Optional.empty();
     log.close();
     log = PartitionLog.open(disk, DIRECTORY, settings);
@@ -237,7 +238,12 @@ final class CompactedReplica {
   boolean compact(long wallMs, long cleanedByOthers, boolean fails) {
     if (compaction.isEmpty()) {
       long safeEnd = lastStableOffset();
-      compaction = log.beginCompaction(committed, wallMs, maxKeys, cleanedByOthers);
+      compaction =
+          log.beginCompaction(
+              committed,
+              wallMs,
+              new CompactionLimits(maxKeys, 16L * maxKeys, 4L * maxKeys),
+              cleanedByOthers);
       touchedEnd = compaction.isPresent() ? Math.max(touchedEnd, safeEnd) : touchedEnd;
     }
     return compaction.isEmpty() || doOrFail(fails, () -> advance(compaction.get()));
@@ -248,6 +254,7 @@ final class CompactedReplica {
       log.swap(running);
     } else if (!running.isDone()) {
       running.work();
+      log.skipDeleted(running);
     }
     running
         .failure()
@@ -256,6 +263,7 @@ final class CompactedReplica {
         });
     if (running.isDone()) {
       log.compacted(running);
+      running.close();
       compactions++;
       compaction = Optional.empty();
     }

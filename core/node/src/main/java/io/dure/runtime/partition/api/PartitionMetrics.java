@@ -2,6 +2,7 @@ package io.dure.runtime.partition.api;
 
 import io.dure.base.Latencies;
 import io.dure.model.Traffic;
+import io.dure.rpc.CompactionBacklog;
 import io.dure.runtime.host.ScrubMetrics;
 
 /**
@@ -14,6 +15,7 @@ public final class PartitionMetrics {
   private int replicas;
   private Traffic traffic = Traffic.NONE;
   private long rejected;
+  private CompactionBacklog compaction = CompactionBacklog.NONE;
 
   public PartitionMetrics() {}
 
@@ -31,6 +33,10 @@ public final class PartitionMetrics {
     traffic = total;
   }
 
+  public void setCompaction(CompactionBacklog backlog) {
+    compaction = backlog;
+  }
+
   public void setReplicaCount(int count) {
     replicas = count;
   }
@@ -41,6 +47,7 @@ public final class PartitionMetrics {
     replicas += other.replicas;
     traffic = traffic.plus(other.traffic);
     rejected += other.rejected;
+    compaction = compaction.plus(other.compaction);
   }
 
   /** Returns the append-to-commit latencies of producer and coordinator batches. */
@@ -56,6 +63,10 @@ public final class PartitionMetrics {
   /** Returns the number of leader and follower replicas on this node. */
   public int replicas() {
     return replicas;
+  }
+
+  public CompactionBacklog compaction() {
+    return compaction;
   }
 
   public Traffic traffic() {

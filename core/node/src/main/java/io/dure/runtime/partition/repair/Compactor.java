@@ -3,23 +3,24 @@ package io.dure.runtime.partition.repair;
 import io.dure.base.Clock;
 import io.dure.base.DiskException;
 import io.dure.log.compaction.Compaction;
-import io.dure.runtime.host.GroupCommitLog;
+import io.dure.log.compaction.CompactionDemand;
+import io.dure.log.compaction.CompactionLimits;
+import io.dure.rpc.CompactionBacklog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.partition.api.CopiedLogs.Compactable;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.runtime.peer.BrokerRequests;
-import io.dure.runtime.storage.LogFileTask;
-import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Compacts the logs of one event loop, one at a time, always choosing the log that benefits most.
@@ -28,17 +29,18 @@ import org.slf4j.LoggerFactory;
  * <p>Before each compaction the other replicas are queried for their compaction progress, because
  * tombstones and markers are purged only below that offset; see {@link io.dure.log.PurgeGuard}.
  *
- * <p>Background tasks read and write the segments in steps of about 1 MiB with a pause in between,
- * so that flushes are not delayed. Only the swap of a finished segment runs on the loop.
- *
- * <p>A read failure takes the replica offline but does not stop the node. If writing a compacted
- * segment fails, only the new segment is lost and the log is left unchanged.
+ * <p>A compaction first claims its disk space, because all event loops may be compacting at once.
  */
 public final class Compactor {
-  private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
+  /** The share of the heap for the compactions of all event loops. */
+  private static final int HEAP_DIVISOR = 20;
 
-  /** The pause after each step. It limits the share of disk bandwidth used by compaction. */
-  private static final long PAUSE_MS = 5;
+  /**
+   * With small segments, a compaction may use this much space, or the following share of its log.
+   */
+  private static final long MIN_SPACE_BYTES = 32 << 20;
+
+  private static final int SPACE_DIVISOR = 32;
 
   private final LoopContext context;
   private final BrokerRequests brokerRequests;
@@ -52,8 +54,10 @@ public final class Compactor {
   /** The records of each read-only log for which the mirror's source has confirmed the settings. */
   private final Map<ReplicaHost, Compactable> allowed = new HashMap<>(0);
 
-  private boolean awaitingReplicas;
-  private Optional<Running> running = Optional.empty();
+  /** The logs for which a compaction was due at the last check, and has not completed since. */
+  private Map<ReplicaHost, Due> due = new LinkedHashMap<>(0);
+
+  private boolean busy;
 
   /** The interval counts from this time, so that a change of it applies to the current wait. */
   private long checkedMs;
@@ -61,7 +65,7 @@ public final class Compactor {
   /** The time of a check that does not wait for the interval. */
   private long earlyCheckMs = Long.MIN_VALUE;
 
-  private record Running(ReplicaHost host, Compaction compaction) {}
+  private record Due(CompactionDemand demand, long sinceMs) {}
 
   /**
    * Creates the compactor.
@@ -114,10 +118,11 @@ public final class Compactor {
 
   public void onTick(long nowMs) {
     long nextCheckMs = Math.min(earlyCheckMs, Clock.after(checkedMs, intervalMs.getAsLong()));
-    if (awaitingReplicas || running.isPresent() || nowMs < nextCheckMs) {
+    if (nowMs < nextCheckMs) {
       return;
     }
-    beginInterval(nowMs);
+    checkedMs = nowMs;
+    earlyCheckMs = Long.MAX_VALUE;
     uncompactable.retainAll(hosts.get());
     allowed.keySet().removeIf(ReplicaHost::isClosed);
     requestedEnds
@@ -125,62 +130,87 @@ public final class Compactor {
         .removeIf(each ->
             each.getKey().isClosed() || each.getKey().log().cleanedEnd() >= each.getValue());
     long wallMs = context.clock().plausibleWallMs();
-    Optional<ReplicaHost> best = Optional.empty();
-    double most = 0;
-    for (ReplicaHost host : hosts.get()) {
-      double priority = tryRead(host, () -> priority(host, wallMs)).orElse(0.0);
-      if (priority > most) {
-        most = priority;
-        best = Optional.of(host);
+    Map<ReplicaHost, Due> before = due;
+    due = new LinkedHashMap<>(0);
+    for (ReplicaHost host : List.copyOf(hosts.get())) {
+      if (isEnabled(host)) {
+        long sinceMs = Optional.ofNullable(before.get(host)).map(Due::sinceMs).orElse(nowMs);
+        tryRead(host, () -> demand(host, wallMs))
+            .filter(demand -> demand.priority() > 0)
+            .ifPresent(demand -> due.put(host, new Due(demand, sinceMs)));
       }
     }
-    best.ifPresent(this::queryReplicas);
+    if (!busy) {
+      due.entrySet().stream()
+          .filter(it -> isCompactable(it.getKey()) && hasSpace(it.getValue()))
+          .max(Comparator.comparingDouble(it -> it.getValue().demand().priority()))
+          .ifPresent(best -> queryReplicas(best.getKey()));
+    }
   }
 
-  private void beginInterval(long nowMs) {
-    checkedMs = nowMs;
-    earlyCheckMs = Long.MAX_VALUE;
+  private boolean hasSpace(Due log) {
+    return context.diskSpace().acceptsReplication(log.demand().groupBytes());
+  }
+
+  public CompactionBacklog backlog() {
+    long nowMs = context.clock().nowMs();
+    CompactionBacklog sum = CompactionBacklog.NONE;
+    for (var each : due.entrySet()) {
+      Due log = each.getValue();
+      boolean failed = uncompactable.contains(each.getKey());
+      boolean lacksSpace =
+          !failed && !each.getKey().groupCommitLog().isCompacting() && !hasSpace(log);
+      sum =
+          sum.plus(
+              new CompactionBacklog(
+                  1,
+                  log.demand().dirtyBytes(),
+                  nowMs - log.sinceMs(),
+                  lacksSpace ? 1 : 0,
+                  failed ? 1 : 0));
+    }
+    return sum;
   }
 
   private void queryReplicas(ReplicaHost host) {
-    awaitingReplicas = true;
+    busy = true;
     CleanedEnds.lowestOfOthers(
         host,
         context,
         brokerRequests,
         cleanedByOthers -> {
-          awaitingReplicas = false;
+          busy = false;
           if (!host.isClosed() && isCompactable(host)) {
-            begin(host, cleanedByOthers);
+            tryRead(host, () -> prepare(host, cleanedByOthers))
+                .flatMap(run -> run)
+                .ifPresent(CompactionRun::begin);
           }
         });
   }
 
-  private boolean isCompactable(ReplicaHost host) {
+  private static boolean isEnabled(ReplicaHost host) {
     return host.log().settings().compactionSettings().enabled()
-        && !uncompactable.contains(host)
         && host.log().repair().damages().isEmpty();
   }
 
-  private double priority(ReplicaHost host, long wallMs) {
-    if (!isCompactable(host)) {
-      return 0;
-    }
+  private boolean isCompactable(ReplicaHost host) {
+    return isEnabled(host) && !uncompactable.contains(host);
+  }
+
+  private CompactionDemand demand(ReplicaHost host, long wallMs) {
     host.groupCommitLog().rollIfOld(wallMs);
     if (host.partition().isInternal()) {
       host.groupCommitLog().rollIfDoubled();
     }
-    if (!context.diskSpace().acceptsReplication(maxWriteBytes(host))) {
-      return 0;
-    }
-    double priority = host.log().compactionPriority(limit(host), wallMs);
+    CompactionDemand demand = host.log().compactionDemand(limit(host), wallMs);
     Long requestedEnd = requestedEnds.get(host);
     if (requestedEnd == null || requestedEnd > limit(host)) {
-      return priority;
+      return demand;
     }
     host.groupCommitLog().rollIfActive(requestedEnd - 1);
     // Use the lowest priority, because the records may be too recent to be compacted yet.
-    return Math.max(priority, Double.MIN_VALUE);
+    return new CompactionDemand(
+        Math.max(demand.priority(), Double.MIN_VALUE), demand.dirtyBytes(), demand.groupBytes());
   }
 
   /**
@@ -198,147 +228,49 @@ public final class Compactor {
     }
   }
 
-  /**
-   * Returns an upper bound on the bytes that a compaction writes. The old segment is deleted only
-   * after the new one is complete.
-   */
-  private static long maxWriteBytes(ReplicaHost host) {
-    return Math.min(host.log().sizeBytes(), host.log().settings().segmentBytes());
-  }
-
-  private void begin(ReplicaHost host, long cleanedByOthers) {
-    long committed = limit(host);
+  private Optional<CompactionRun> prepare(ReplicaHost host, long cleanedByOthers) {
     long wallMs = context.clock().plausibleWallMs();
-    // Every loop may be compacting at the same time.
-    int maxKeys = Compaction.maxKeys(context.memory().heapBytes() / context.loopCount());
-    tryRead(host, () -> host.log().beginCompaction(committed, wallMs, maxKeys, cleanedByOthers))
-        .flatMap(begun -> begun)
-        .ifPresent(compaction -> {
-          var now = new Running(host, compaction);
-          running = Optional.of(now);
-          host.groupCommitLog().compacting(true);
-          continueRun(now);
-        });
+    long spaceBytes = spaceFor(host, host.log().compactionDemand(limit(host), wallMs));
+    var limits =
+        CompactionLimits.of(
+            context.memory().heapBytes() / HEAP_DIVISOR / context.loopCount(), spaceBytes);
+    Optional<Compaction> compaction =
+        host.log().beginCompaction(limit(host), wallMs, limits, cleanedByOthers);
+    if (compaction.isEmpty() || !context.diskSpace().tryClaim(spaceBytes)) {
+      return Optional.empty();
+    }
+    busy = true;
+    return Optional.of(
+        new CompactionRun(
+            context,
+            host,
+            compaction.get(),
+            outcome -> {
+              context.diskSpace().releaseClaim(spaceBytes);
+              onEnded(host, outcome);
+            }));
   }
 
-  private void continueRun(Running now) {
-    if (!now.host().groupCommitLog().beginWork()) {
-      abandon(now);
-      running = Optional.empty();
-      return;
-    }
-    var attempt = new LogFileTask(now.compaction()::work);
-    context
-        .backgroundTasks()
-        .submit(attempt, context.loop(), () -> onStepCompleted(now, attempt.failure()));
+  /**
+   * Returns the space for a compaction. The sorted keys and then each new segment use two thirds of
+   * it, and the superseded offsets the rest. A nearly full disk grants just one segment.
+   */
+  private long spaceFor(ReplicaHost host, CompactionDemand demand) {
+    long share = Math.max(MIN_SPACE_BYTES, host.log().sizeBytes() / SPACE_DIVISOR);
+    long preferred = Math.max(demand.groupBytes(), share) * 3 / 2;
+    return context.diskSpace().hasRoomFor(preferred) ? preferred : demand.groupBytes();
   }
 
-  private void onStepCompleted(Running now, Optional<DiskException> failure) {
-    Compaction compaction = now.compaction();
-    GroupCommitLog groupCommitLog = now.host().groupCommitLog();
-    if (groupCommitLog.isClosing()) {
-      abandon(now);
-      running = Optional.empty();
-      groupCommitLog.endWork();
-      return;
-    }
-    groupCommitLog.endWork();
-    if (failure.isPresent()) {
-      end(now);
-      abandon(now);
-      if (failure.get().isTransient()) {
-        LOG.warn(
-            "postponing compaction of partition {}: {}", now.host().id(), messageOf(failure.get()));
-      } else {
-        markUncompactable(now.host(), messageOf(failure.get()));
+  private void onEnded(ReplicaHost host, CompactionRun.Outcome outcome) {
+    busy = false;
+    switch (outcome) {
+      case COMPLETED -> {
+        due.remove(host);
+        // Another log may need compaction, or this log may need another pass.
+        earlyCheckMs = context.clock().nowMs() + CompactionRun.PAUSE_MS;
       }
-      return;
+      case POSTPONED -> checkedMs = context.clock().nowMs();
+      case FAILED -> uncompactable.add(host);
     }
-    if (compaction.isReady() && !swap(now)) {
-      return;
-    }
-    if (!compaction.isDone()) {
-      context.loop().schedule(PAUSE_MS, () -> continueRun(now));
-      return;
-    }
-    groupCommitLog.log().compacted(compaction);
-    end(now);
-    compaction
-        .unreadable()
-        .ifPresent(batch ->
-            LOG.warn(
-                "partition {}: cannot decode the records of the batch at offset {} ({});"
-                    + " compaction retains such batches unchanged",
-                now.host().id(),
-                batch.offset(),
-                batch.reason()));
-    // Another log may need compaction, or this log may need another pass.
-    earlyCheckMs = context.clock().nowMs() + PAUSE_MS;
-    compaction
-        .failure()
-        .ifPresent(why -> {
-          abandon(now);
-          beginInterval(context.clock().nowMs());
-          LOG.warn(
-              "postponing compaction of partition {} until it is repaired: {}",
-              now.host().id(),
-              why);
-          now.host().requestScrub(compaction.failedSegment());
-        });
-  }
-
-  /**
-   * Swaps in the compacted segment. Returns false if the disk failed. The recovery point may
-   * already refer to the new segment, so its file is left for recovery, which completes the swap.
-   */
-  private boolean swap(Running now) {
-    var failure = new ArrayList<DiskException>(0);
-    context.runOrStop(
-        now.host().id(),
-        () -> {
-          try {
-            now.host().log().swap(now.compaction());
-          } catch (DiskException e) {
-            if (e.isTransient()) {
-              throw e; // the swap is incomplete: the node stops and completes it at the next
-              // startup
-            }
-            failure.add(e);
-          }
-        });
-    if (!failure.isEmpty()) {
-      running = Optional.empty();
-      now.host().diskFailed(failure.getFirst());
-    }
-    return failure.isEmpty();
-  }
-
-  private void end(Running now) {
-    now.host().groupCommitLog().compacting(false);
-    running = Optional.empty();
-  }
-
-  private void markUncompactable(ReplicaHost host, String why) {
-    LOG.error("compaction of partition {} has been disabled: {}", host.id(), why);
-    uncompactable.add(host);
-  }
-
-  /**
-   * Deletes the unfinished segment. If that fails, it is deleted by the next compaction or when the
-   * log is next opened.
-   */
-  private static void abandon(Running now) {
-    try {
-      now.compaction().abandon();
-    } catch (DiskException e) {
-      LOG.warn(
-          "partition {}: failed to delete an unfinished compacted segment: {}",
-          now.host().id(),
-          messageOf(e));
-    }
-  }
-
-  private static String messageOf(DiskException e) {
-    return String.valueOf(e.getMessage());
   }
 }
