@@ -142,6 +142,7 @@ class ArchitectureTest {
               "compression",
               "format",
               "files",
+              "index",
               "segment",
               "producer",
               "compaction",

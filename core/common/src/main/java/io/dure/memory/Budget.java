@@ -25,6 +25,9 @@ public enum Budget {
   /** Records that were read from a backup, and are not yet committed or sent. */
   BACKUP(2, false, "Restore or verify fewer backups at a time"),
 
+  /** Cached pages of index files, and the descriptions of closed segments. */
+  INDEXES(3, false, "Increase segment.bytes and segment.ms, so that the logs have fewer segments"),
+
   /** Records that the console reads and decodes. */
   CONSOLE(3, false, "Read fewer records in the console at a time"),
   /** Topics, configurations, ACLs, users and quotas. */

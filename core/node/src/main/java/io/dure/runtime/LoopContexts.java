@@ -3,6 +3,8 @@ package io.dure.runtime;
 import io.dure.config.NetworkKeys;
 import io.dure.config.StorageKeys;
 import io.dure.durability.JournalLimits;
+import io.dure.log.index.IndexCache;
+import io.dure.memory.Budget;
 import io.dure.memory.MemoryBudget;
 import io.dure.runtime.durability.DurabilityContext;
 import io.dure.runtime.durability.Journal;
@@ -55,6 +57,7 @@ final class LoopContexts {
         .forEach(diskSpace.isLow() ? environment.disk()::delete : reaper::removeDirectory);
     this.states = ReplicaStates.open(environment.disk(), environment.flushes(), settings);
     this.journal = Journal.open(environment.disk(), environment.flushes(), settings.journal());
+    MemoryBudget indexes = environment.memory().of(Budget.INDEXES);
     DirectoryLocks directories = new DirectoryLocks();
     NewDirectories newDirectories = new NewDirectories(environment.disk());
     ReplicationThrottle replicationThrottle = new ReplicationThrottle();
@@ -77,6 +80,8 @@ final class LoopContexts {
               directories,
               newDirectories,
               reaper,
+              new IndexCache(
+                  indexes.part("an event loop", indexes.limitBytes() / environment.loops().size())),
               new MemoryBudget(
                   LoopContext.tailLimit(environment.memory(), environment.loops().size())),
               replicationThrottle,

@@ -4,7 +4,6 @@ import io.dure.log.compaction.Compaction;
 import io.dure.log.compaction.CompactionDemand;
 import io.dure.log.compaction.CompactionLimits;
 import io.dure.log.compaction.SegmentWriter;
-import io.dure.log.segment.AbortedTxn;
 import io.dure.log.segment.Segment;
 import io.dure.log.settings.CompactionSettings;
 import java.util.ArrayList;
@@ -74,7 +73,7 @@ final class CompactionPlanner {
 
   /** Returns whether the segment's oldest record has exceeded the maximum compaction lag. */
   private boolean exceedsMaxLag(Segment segment, long wallMs) {
-    long firstMs = segment.loadFirstTimestamp();
+    long firstMs = segment.summary().head(logState.settings()).firstMs();
     return firstMs >= 0 && firstMs <= wallMs - logState.settings().compactionSettings().maxLagMs();
   }
 
@@ -110,10 +109,7 @@ final class CompactionPlanner {
   }
 
   private Compaction.AbortedScan abortedScan(int index) {
-    List<AbortedTxn> entries = logState.readWithIndexRetry(() -> logState.aborted(index)).entries();
-    return (fromMarker, continues) -> {
-      var _ = entries.stream().filter(it -> it.lastOffset() >= fromMarker).allMatch(continues);
-    };
+    return logState.verifiedAborted(index)::scan;
   }
 
   /**
@@ -145,20 +141,21 @@ final class CompactionPlanner {
     if (first < 0) {
       return false;
     }
-    long modifiedMs = logState.disk.modifiedMs(logState.pathOf(sources.getLast()));
+    long modifiedMs = logState.disk.modifiedMs(sources.getLast().path());
     Segment into = written.segment();
     logState.pinned.ifPresent(view -> view.onRemoving(first, first + sources.size()));
     logState.clearRecent();
     points.recordCompactionSync(into, group.end());
     written.rename(); // this replaces the first source's file
+    sources.getFirst().onChanged();
     sources.getFirst().release().ifPresent(logState::closeLater);
     logState.deleteLater(sources.subList(1, sources.size()));
     logState.segments.subList(first, first + sources.size()).clear();
     logState.segments.add(first, into);
     into.finish(logState.settings());
-    into.unloadIndexes();
+    into.onClosed();
     // Records without a timestamp expire by this time, which a rewrite must not renew.
-    logState.disk.setModifiedMs(logState.pathOf(into), modifiedMs);
+    logState.disk.setModifiedMs(into.path(), modifiedMs);
     return true;
   }
 

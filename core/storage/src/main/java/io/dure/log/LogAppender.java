@@ -69,7 +69,7 @@ record LogAppender(
     logState.history(extended);
     int at = bytes.position();
     while (at < bytes.limit()) {
-      logState.producers().apply(bytes, at).ifPresent(logState::addAborted);
+      logState.producers().apply(bytes, at).ifPresent(it -> active.aborted().add(it));
       at += (int) BatchFormat.sizeBytes(bytes, at);
     }
     logState.addRecent(span, active, position);
@@ -94,7 +94,7 @@ record LogAppender(
       boolean full = (long) active.sizeBytes() + span.sizeBytes() > settings.segmentBytes();
       if (full
           || new LogRetention(logState).isOld(active, timestampMs)
-          || active.isIndexFull(settings)
+          || active.indexes().isFull(settings)
           || span.end() - active.base() > Integer.MAX_VALUE) {
         return roll();
       }
@@ -109,7 +109,7 @@ record LogAppender(
   Segment roll() {
     Segment full = logState.active();
     full.finish(logState.settings());
-    full.unloadIndexes();
+
     var next = Segment.empty(logState.files, logState.history().end());
     next.file();
     if (logState.settings().preallocate()) {
@@ -117,6 +117,7 @@ record LogAppender(
     }
     points.rolling(next.base(), full.openIndexFiles());
     logState.segments.add(next);
+    full.onClosed();
     return next;
   }
 }

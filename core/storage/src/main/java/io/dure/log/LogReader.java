@@ -9,13 +9,11 @@ import io.dure.log.format.EpochHistory;
 import io.dure.log.segment.BatchCursor;
 import io.dure.log.segment.LogSlice;
 import io.dure.log.segment.Segment;
-import io.dure.log.segment.TimedOffset;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
-/** Finds batches of a log by offset and by timestamp. Confined to the log's event loop. */
+/** Finds batches of a log by offset. Confined to the log's event loop. */
 final class LogReader {
   /** The maximum number of offsets in one span. A single empty batch may cover many offsets. */
   private static final long MAX_OFFSETS = 1L << 30;
@@ -147,19 +145,5 @@ final class LogReader {
         logState.readWithIndexRetry(() -> new HeaderWalk(logState, index).seek(offset));
     batch.verifyEnd(logState.endOf(index));
     return batch.baseOffset();
-  }
-
-  /**
-   * Returns the first record below {@code endExclusive} with a timestamp at or after {@code
-   * timestampMs}.
-   */
-  Optional<TimedOffset> firstAtOrAfter(long timestampMs, long endExclusive) {
-    return logState.readWithIndexRetry(
-        () -> new TimeLookup(logState).firstAtOrAfter(timestampMs, endExclusive));
-  }
-
-  /** Returns the first record with the largest timestamp below {@code endExclusive}. */
-  Optional<TimedOffset> maxTimestamp(long endExclusive) {
-    return logState.readWithIndexRetry(() -> new TimeLookup(logState).largest(endExclusive));
   }
 }

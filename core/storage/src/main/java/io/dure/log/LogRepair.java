@@ -6,7 +6,8 @@ import io.dure.log.format.BatchFormat;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EmptyBatch;
 import io.dure.log.format.EpochHistory;
-import io.dure.log.segment.AbortedIndex;
+import io.dure.log.segment.AbortedTxn;
+import io.dure.log.segment.AbortedView;
 import io.dure.log.segment.RecoveryPoint;
 import io.dure.log.segment.Segment;
 import java.nio.ByteBuffer;
@@ -226,8 +227,7 @@ public final class LogRepair {
         neededFrom(damage) > damage.from()
             ? withDeleted(damage, batches, BatchFormat.HEADER_BYTES)
             : batches;
-    int index = logState.indexOf(damage.from());
-    AbortedIndex aborted = logState.readWithIndexRetry(() -> logState.aborted(index));
+    List<AbortedTxn> aborted = logState.abortedIn(damage.from(), damage.end());
     return damage.isCoveredBy(bytes, logState.history())
             && SegmentRewrite.containsAbortMarkers(aborted, damage, bytes)
         ? Optional.of(new SegmentRewrite.Patch(damage, bytes))
@@ -252,7 +252,7 @@ public final class LogRepair {
       return Optional.empty();
     }
     var source = new Compaction.Source(segment, logState.endOf(index), segment.sizeBytes());
-    AbortedIndex aborted = logState.readWithIndexRetry(() -> logState.aborted(index));
+    AbortedView aborted = logState.verifiedAborted(index);
     return Optional.of(new SegmentRewrite(logState, source, aborted, patches));
   }
 
@@ -271,7 +271,7 @@ public final class LogRepair {
     if (neededFrom(damage) > damage.from() && logState.damagedRanges().contains(damage)) {
       // A single empty batch has replaced the deleted batches, which index entries may still
       // reference.
-      logState.segments.get(logState.indexOf(damage.from())).markIndexesStale();
+      logState.segments.get(logState.indexOf(damage.from())).indexes().markStale();
     }
     logState.damagedRanges().markRepaired(damage);
   }

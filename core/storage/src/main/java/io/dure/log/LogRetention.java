@@ -84,7 +84,7 @@ final class LogRetention {
    * decides.
    */
   boolean isOld(Segment active, long timestampMs) {
-    long firstMs = active.firstTimestamp();
+    long firstMs = active.summary().firstMs();
     return (firstMs >= 0 ? timestampMs - firstMs : logState.activeAgeMs()) >= rollMs(active);
   }
 
@@ -100,7 +100,7 @@ final class LogRetention {
     }
     CompactionSettings compaction = logState.settings().compactionSettings();
     return logState.activeAgeMs() >= rollMs(active)
-        || (compaction.enabled() && wallMs - active.firstTimestamp() >= compaction.maxLagMs())
+        || (compaction.enabled() && wallMs - active.summary().firstMs() >= compaction.maxLagMs())
         || wallMs - new SegmentTimes(logState, wallMs).writtenMs(logState.segments.size() - 1)
             >= rollMs(active);
   }

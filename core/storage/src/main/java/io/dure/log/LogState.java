@@ -6,7 +6,7 @@ import io.dure.base.DiskFile;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.format.UnreadableBatch;
-import io.dure.log.producer.AbortedReplay;
+import io.dure.log.index.LogFiles;
 import io.dure.log.producer.PackedProducers;
 import io.dure.log.producer.ProducerReplay;
 import io.dure.log.producer.ProducerSnapshots;
@@ -15,14 +15,12 @@ import io.dure.log.recovery.EpochFile;
 import io.dure.log.recovery.LogRecovery;
 import io.dure.log.segment.AbortedIndex;
 import io.dure.log.segment.AbortedTxn;
+import io.dure.log.segment.AbortedView;
 import io.dure.log.segment.DeletedFiles;
-import io.dure.log.segment.IndexVerification;
-import io.dure.log.segment.LogFiles;
 import io.dure.log.segment.LogSlice;
 import io.dure.log.segment.Segment;
 import io.dure.log.settings.LogSettings;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -76,6 +74,12 @@ public final class LogState {
 
   /** The view for which removed segments stay open. */
   Optional<LogView> pinned = Optional.empty();
+
+  /** The search that a load has advanced, for the read that is repeated after it. */
+  Optional<AbortedSearch> abortedSearch = Optional.empty();
+
+  /** The result of a load, likewise. */
+  Optional<StartProducers> producersAtStart = Optional.empty();
 
   private LogSettings settings;
   private EpochHistory history;
@@ -182,12 +186,14 @@ public final class LogState {
   void clearRecent() {
     recent = Optional.empty();
     walks = Optional.empty();
+    abortedSearch = Optional.empty();
+    producersAtStart = Optional.empty();
   }
 
   /** Frees the memory that is needed only for appends and reads. */
   void releaseMemory() {
     clearRecent();
-    segments.forEach(Segment::unloadIndexes);
+    active().writeIndexes();
     producers.pack();
   }
 
@@ -284,22 +290,31 @@ public final class LogState {
    * may be the cause.
    */
   <T> T readWithIndexRetry(Supplier<T> read) {
-    return IndexVerification.readWithIndexRetry(segments, read);
+    return files.readWithIndexRetry(read);
   }
 
   /** Returns the transactions whose abort marker is in segment {@code i}. */
   AbortedIndex aborted(int i) {
-    return abortedBefore(i, endOf(i));
+    Segment segment = segments.get(i);
+    if (segment.aborted().isStale()) {
+      files.loader().require(new AbortedRebuild(this, i));
+    }
+    files.onIndexUsed(segment.aborted()::invalidate);
+    return segment.aborted();
   }
 
-  /** Adds a transaction whose abort marker was just appended to the active segment. */
-  void addAborted(AbortedTxn aborted) {
-    readWithIndexRetry(() -> abortedBefore(segments.size() - 1, aborted.lastOffset())).add(aborted);
+  /** Returns the aborted transactions of segment {@code i}, after reading all of them once. */
+  AbortedView verifiedAborted(int i) {
+    return readWithIndexRetry(() -> {
+      AbortedView view = aborted(i).view();
+      view.scan(0, _ -> true);
+      return view;
+    });
   }
 
-  private AbortedIndex abortedBefore(int i, long end) {
-    return AbortedReplay.indexOf(
-        segments.get(i), new ProducerReplay(snapshots(), segments, settings), end);
+  /** Returns a replay that reads on the calling thread, and uses the indexes. */
+  ProducerReplay replay() {
+    return new ProducerReplay(snapshots, segments, settings);
   }
 
   /**
@@ -307,18 +322,7 @@ public final class LogState {
    * (exclusive) must skip, ordered by first offset; see {@link AbortedTxn}.
    */
   List<AbortedTxn> abortedIn(long from, long end) {
-    List<AbortedTxn> found = new ArrayList<>(0);
-    for (int i = indexOf(from); i < segments.size(); i++) {
-      if (segments.get(i).mayHaveAborted() && aborted(i).collect(from, end, found)) {
-        break;
-      }
-    }
-    found.sort(Comparator.comparingLong(AbortedTxn::firstOffset));
-    return found;
-  }
-
-  String pathOf(Segment segment) {
-    return directory + "/" + Segment.name(segment.base());
+    return readWithIndexRetry(() -> AbortedSearch.run(this, from, end));
   }
 
   Segment active() {
@@ -405,6 +409,7 @@ public final class LogState {
 
   void closeAll() {
     files.remover().stop();
+    files.countSegments(0);
     segments.forEach(Segment::closeFile);
     retired.forEach(Segment::closeFile);
     deleted.ifPresent(it -> it.closeAll(files.remover()::close));
@@ -416,6 +421,7 @@ public final class LogState {
    * only to descriptors that were open at the time.
    */
   void closeUnused(long nowMs) {
+    files.countSegments(segments.size() - 1);
     boolean due =
         unusedSinceMs == Long.MIN_VALUE
             || nowMs - unusedSinceMs >= UNUSED_MS
@@ -428,7 +434,9 @@ public final class LogState {
       Segment segment = segments.get(i);
       if (!segment.getAndClearUsed() && endOf(i) <= flushedEnd) {
         segment.release().ifPresent(this::closeLater);
+        segment.releaseIndexesIfUnused();
       }
+      segment.indexes().allowRebuild();
     }
   }
 
@@ -446,6 +454,7 @@ public final class LogState {
    * omits and that precede its last segment.
    */
   void deleteLater(List<Segment> obsolete) {
+    obsolete.forEach(Segment::onChanged);
     obsolete.forEach(segment -> segment.release().ifPresent(this::closeLater));
     files.remover().removeLater(List.copyOf(obsolete).stream().flatMap(Segment::paths));
   }

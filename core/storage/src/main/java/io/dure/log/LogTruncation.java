@@ -4,8 +4,8 @@ import io.dure.base.Check;
 import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.log.format.EpochHistory;
-import io.dure.log.producer.ProducerReplay;
 import io.dure.log.producer.ProducerTable;
+import io.dure.log.segment.AbortedIndex;
 import io.dure.log.segment.Segment;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -42,17 +42,18 @@ final class LogTruncation {
     int kept = logState.indexOf(end);
     Segment last = logState.segments.get(kept);
     int position = reads.boundaryAt(kept, end);
-    if (last.mayHaveAborted()) {
-      logState.readWithIndexRetry(
-          () -> logState.aborted(kept)); // a rebuild may need the truncated batches
-    }
+
     logState.clearRecent();
     logState
         .producers()
-        .replaceWith(
-            logState.readWithIndexRetry(() ->
-                new ProducerReplay(logState.snapshots(), logState.segments, logState.settings())
-                    .until(end)));
+        .replaceWith(logState.readWithIndexRetry(() -> logState.replay().until(end)));
+    if (last.mayHaveAborted()) {
+      logState.readWithIndexRetry(() -> {
+        AbortedIndex whole = logState.aborted(kept); // a rebuild may need the truncated batches
+        last.truncateAborted(end);
+        return whole;
+      });
+    }
     logState.history(history.truncateTo(end));
     logState.truncateFlushedTo(end);
     last.truncateIndexes(end, position, logState.settings());
@@ -106,20 +107,6 @@ final class LogTruncation {
     return table;
   }
 
-  /** See {@link PartitionLog#producersAtStart}. */
-  ByteBuffer producersAtStart(boolean skipsDamage) {
-    if (logState.producers().isEmpty() && logState.snapshots().isEmpty()) {
-      return ByteBuffer.allocate(0);
-    }
-    long start = logState.history().start();
-    ProducerTable then =
-        logState.readWithIndexRetry(() ->
-            new ProducerReplay(logState.snapshots(), logState.segments, logState.settings())
-                .skippingDamage(skipsDamage)
-                .until(start));
-    return then.isEmpty() ? ByteBuffer.allocate(0) : ByteBuffer.wrap(then.encode());
-  }
-
   /** See {@link PartitionLog#advanceStart}. */
   void advanceStart(long offset) {
     EpochHistory history = logState.history();
@@ -162,10 +149,7 @@ final class LogTruncation {
       points.flushLater(copy.get());
       return;
     }
-    ProducerTable then =
-        logState.readWithIndexRetry(() ->
-            new ProducerReplay(logState.snapshots(), logState.segments, logState.settings())
-                .until(base));
+    ProducerTable then = logState.readWithIndexRetry(() -> logState.replay().until(base));
     logState.snapshots().writeFirstSync(base, then.encode());
   }
 

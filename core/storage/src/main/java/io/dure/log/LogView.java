@@ -123,10 +123,7 @@ public final class LogView {
       } else {
         int index = logState.indexOf(next);
         Segment segment = logState.segments.get(index);
-        int position =
-            usesIndex && next > segment.base()
-                ? segment.positionBefore(next, logState.settings())
-                : 0;
+        int position = usesIndex && next > segment.base() ? positionBefore(segment, next) : 0;
         extents.add(
             new Extent(segment.file(), position, segment.sizeBytes(), logState.endOf(index)));
         next = logState.endOf(index);
@@ -134,6 +131,10 @@ public final class LogView {
       bytes += extents.getLast().limit() - extents.getLast().position();
     }
     return extents;
+  }
+
+  private int positionBefore(Segment segment, long offset) {
+    return logState.readWithIndexRetry(() -> segment.positionBefore(offset, logState.settings()));
   }
 
   /** Returns the whole segment that has an offset which the view still keeps. */

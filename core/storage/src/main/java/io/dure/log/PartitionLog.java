@@ -8,6 +8,7 @@ import io.dure.log.compaction.CompactionLimits;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.format.UnreadableBatch;
+import io.dure.log.index.LogFiles;
 import io.dure.log.producer.EvictableProducers;
 import io.dure.log.producer.ProducedBatches;
 import io.dure.log.producer.ProducerState;
@@ -17,10 +18,8 @@ import io.dure.log.recovery.LogRecovery;
 import io.dure.log.recovery.RecoveryPointFiles;
 import io.dure.log.segment.AbortedTxn;
 import io.dure.log.segment.DirectTail;
-import io.dure.log.segment.LogFiles;
 import io.dure.log.segment.LogSlice;
 import io.dure.log.segment.Segment;
-import io.dure.log.segment.TimedOffset;
 import io.dure.log.segment.UncachedRange;
 import io.dure.log.settings.LogSettings;
 import io.dure.log.settings.Retention;
@@ -349,7 +348,8 @@ public final class PartitionLog implements AutoCloseable {
     if (offset < startOffset() || offset >= endOffset() || logState.recentAt(offset).isPresent()) {
       return Optional.empty();
     }
-    return logState.segments.get(logState.indexOf(offset)).uncached(offset, maxBytes, settings());
+    Segment segment = logState.segments.get(logState.indexOf(offset));
+    return logState.readWithIndexRetry(() -> segment.uncached(offset, maxBytes, settings()));
   }
 
   /**
@@ -363,16 +363,9 @@ public final class PartitionLog implements AutoCloseable {
     return reads().readSpan(offset, maxBytes, endExclusive);
   }
 
-  /**
-   * Returns the first record below {@code endExclusive} with a timestamp at or after {@code
-   * timestampMs}.
-   */
-  public Optional<TimedOffset> firstAtOrAfter(long timestampMs, long endExclusive) {
-    return reads().firstAtOrAfter(timestampMs, endExclusive);
-  }
-
-  public long offsetBefore(long timestampMs) {
-    return new TimeLookup(logState).offsetBefore(timestampMs);
+  /** Starts a search by timestamp among the records below {@code endExclusive}. */
+  public TimeLookup lookup(long endExclusive) {
+    return new TimeLookup(logState, endExclusive);
   }
 
   /**
@@ -380,12 +373,7 @@ public final class PartitionLog implements AutoCloseable {
    * (exclusive) must skip, ordered by first offset.
    */
   public List<AbortedTxn> abortedIn(long from, long end) {
-    return logState.readWithIndexRetry(() -> logState.abortedIn(from, end));
-  }
-
-  /** Returns the first record with the largest timestamp below {@code endExclusive}. */
-  public Optional<TimedOffset> maxTimestamp(long endExclusive) {
-    return reads().maxTimestamp(endExclusive);
+    return logState.abortedIn(from, end);
   }
 
   /**
@@ -435,7 +423,7 @@ public final class PartitionLog implements AutoCloseable {
    * batches below the start offset may not exist on any other replica.
    */
   public ByteBuffer producersAtStart() {
-    return purgeGuard.producersAtStart(truncation());
+    return purgeGuard.producersAtStart();
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.dure.log;
 
-import io.dure.base.DiskException;
 import io.dure.log.format.ControlBatch;
 import io.dure.log.format.TxnMarker;
 import io.dure.log.producer.ProducerState;
@@ -115,16 +114,13 @@ public final class PurgeGuard {
   }
 
   /** See {@link PartitionLog#producersAtStart}. A corrupt batch may have been a marker. */
-  ByteBuffer producersAtStart(LogTruncation log) {
-    try {
-      ByteBuffer snapshot = log.producersAtStart(false);
-      return logState.history().start() >= purgedEnd() ? snapshot : withoutEnded(snapshot);
-    } catch (DiskException e) {
-      if (!e.isCorrupt()) {
-        throw e;
-      }
-      return withoutEnded(log.producersAtStart(true));
+  ByteBuffer producersAtStart() {
+    if (logState.producers().isEmpty() && logState.snapshots().isEmpty()) {
+      return ByteBuffer.allocate(0);
     }
+    StartProducers loaded = StartProducers.of(logState);
+    boolean mayLackMarkers = loaded.hasSkippedDamage() || logState.history().start() < purgedEnd();
+    return mayLackMarkers ? withoutEnded(loaded.snapshot()) : loaded.snapshot();
   }
 
   /**

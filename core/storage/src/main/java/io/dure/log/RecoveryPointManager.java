@@ -19,6 +19,9 @@ import java.util.stream.Stream;
 final class RecoveryPointManager {
   private static final int DURABLE_CHECKPOINT_EVERY = 16;
 
+  /** A recovery point lists all segments, so a log with many writes one less often. */
+  private static final int SEGMENTS_PER_INTERVAL = 256;
+
   private final LogState logState;
   private final RecoveryPointFiles recoveryPointFiles;
   private RecoveryPoint last;
@@ -151,7 +154,10 @@ final class RecoveryPointManager {
             unflushedEpochFile(),
             epochsVersion);
     long end = logState.history().end();
-    if (!recoveryPointRequested && bytesSince() < logState.settings().checkpointBytes()) {
+    if (!recoveryPointRequested
+        && bytesSince()
+            < logState.settings().checkpointBytes()
+                * (1L + logState.segments.size() / SEGMENTS_PER_INTERVAL)) {
       return new FlushTicket(scope, logState.generation(), end, Optional.empty(), Optional.empty());
     }
     recoveryPointRequested = false;
@@ -375,7 +381,7 @@ final class RecoveryPointManager {
    * recovery point that lists the new segment.
    */
   void recordCompactionSync(Segment into, long end) {
-    last = last.compacted(into.extent(), end, logState.cleanedEnd());
+    last = last.compacted(extents(List.of(into)).getFirst(), end, logState.cleanedEnd());
     writeSync();
   }
 
@@ -408,7 +414,9 @@ final class RecoveryPointManager {
 
   /** Flushes everything and moves the recovery point to the end. */
   void finishSync() {
-    if (last.end() < logState.history().end() || isStartPending()) {
+    if (last.end() < logState.history().end()
+        || isStartPending()
+        || !last.closed().equals(closedBefore(lastBase()))) {
       logState.active().finish(logState.settings());
       flushSync();
       moveToEndSync();
@@ -461,7 +469,18 @@ final class RecoveryPointManager {
    * segments since the flush started.
    */
   private List<RecoveryPoint.Extent> closedBefore(long base) {
-    return logState.segments.stream().filter(s -> s.base() < base).map(Segment::extent).toList();
+    return extents(logState.segments.stream().filter(s -> s.base() < base).toList());
+  }
+
+  /**
+   * A log keeps the newer format, because it may be opened before the cluster's version is known.
+   */
+  private List<RecoveryPoint.Extent> extents(List<Segment> segments) {
+    boolean hasTimestamps = logState.settings().recordsTimestamps() || last.hasClosedTimestamps();
+    return segments.stream()
+        .map(Segment::extent)
+        .map(it -> hasTimestamps ? it : it.withLargest(Optional.empty()))
+        .toList();
   }
 
   private Optional<byte[]> encodedProducers() {
@@ -494,11 +513,11 @@ final class RecoveryPointManager {
         logState.history(),
         logState.visibleStart(),
         logState.cleanedEnd(),
-        upTo.stream().map(Segment::extent).toList(),
-        active.offsetEntries(),
-        active.timeEntries(),
-        active.firstTimestamp(),
-        active.largest(Long.MAX_VALUE, Long.MAX_VALUE, logState.settings()),
+        extents(upTo),
+        active.indexes().offsetEntries(),
+        active.indexes().timeEntries(),
+        active.summary().firstMs(),
+        active.summary().largest(logState.settings()),
         knownProducers(),
         last.purgedEnd());
   }

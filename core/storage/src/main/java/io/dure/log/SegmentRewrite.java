@@ -7,11 +7,10 @@ import io.dure.log.compaction.SegmentWriter;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.EmptyBatch;
 import io.dure.log.format.EpochHistory;
-import io.dure.log.segment.AbortedIndex;
 import io.dure.log.segment.AbortedTxn;
+import io.dure.log.segment.AbortedView;
 import io.dure.log.segment.BatchReader;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +30,7 @@ public final class SegmentRewrite implements Runnable {
   private final DiskFile file;
   private final List<Patch> patches;
   private final EpochHistory history;
+  private final AbortedView aborted;
   private final SegmentWriter writer;
 
   /**
@@ -38,14 +38,13 @@ public final class SegmentRewrite implements Runnable {
    * @param aborted the transactions whose abort marker is in the segment; the new segment retains
    *     them
    */
-  SegmentRewrite(
-      LogState log, Compaction.Source source, AbortedIndex aborted, List<Patch> patches) {
+  SegmentRewrite(LogState log, Compaction.Source source, AbortedView aborted, List<Patch> patches) {
     this.source = source;
     this.file = source.segment().file();
     this.patches = List.copyOf(patches);
     this.history = log.history();
     this.writer = new SegmentWriter(log.disk, log.directory, group(), log.settings());
-    writer.segment().aborted(AbortedIndex.of(aborted.entries()));
+    this.aborted = aborted;
   }
 
   /**
@@ -54,7 +53,7 @@ public final class SegmentRewrite implements Runnable {
    * log still has some of those records. Without the marker, readers would skip the producer's
    * later records.
    */
-  static boolean containsAbortMarkers(AbortedIndex aborted, Damage damage, ByteBuffer batches) {
+  static boolean containsAbortMarkers(List<AbortedTxn> aborted, Damage damage, ByteBuffer batches) {
     var markers = new HashSet<Long>();
     int at = batches.position();
     while (at < batches.limit()) {
@@ -63,9 +62,7 @@ public final class SegmentRewrite implements Runnable {
       }
       at += (int) BatchFormat.sizeBytes(batches, at);
     }
-    var ended = new ArrayList<AbortedTxn>();
-    aborted.collect(damage.from(), damage.end(), ended);
-    return ended.stream()
+    return aborted.stream()
         .map(AbortedTxn::lastOffset)
         .filter(marker -> marker >= damage.from() && marker < damage.end())
         .allMatch(markers::contains);
@@ -99,6 +96,12 @@ public final class SegmentRewrite implements Runnable {
       offset = patch.damage().end();
     }
     copy(position, source.sizeBytes(), offset);
+    aborted.scan(
+        0,
+        it -> {
+          writer.segment().aborted().add(it);
+          return true;
+        });
     writer.finish();
   }
 

@@ -1,7 +1,5 @@
 package io.dure.log;
 
-import io.dure.log.format.EmptyBatch;
-import io.dure.log.segment.BatchCursor;
 import io.dure.log.segment.Segment;
 
 /**
@@ -18,31 +16,24 @@ record SegmentTimes(LogState logState, long wallMs) {
   long newestMs(int index) {
     for (int i = index; ; i++) {
       Segment segment = logState.segments.get(i);
-      long largestMs =
-          segment.largest(Long.MAX_VALUE, Long.MAX_VALUE, logState.settings()).timestampMs();
+      long largestMs = segment.summary().largest(logState.settings()).timestampMs();
       if (largestMs >= 0) {
         return largestMs;
       }
-      if (logState.endOf(i) == logState.history().end() || !isGap(segment)) {
+      if (logState.endOf(i) == logState.history().end()
+          || !segment.summary().head(logState.settings()).isGap()) {
         return writtenMs(i);
       }
     }
   }
 
-  private static boolean isGap(Segment segment) {
-    BatchCursor cursor = segment.cursorAt(0, segment.base());
-    while (cursor.next()) {
-      if (!EmptyBatch.is(cursor.header(), cursor.headerAt())) {
-        return false;
-      }
-    }
-    return true;
-  }
-
   /** Returns the time of the last write to a segment that is not empty. */
   long writtenMs(int index) {
     Segment segment = logState.segments.get(index);
+    if (index < logState.segments.size() - 1) {
+      return segment.summary().head(logState.settings()).modifiedMs();
+    }
     boolean awaitsWrite = segment.isDirect() && logState.flushedEnd() < logState.endOf(index);
-    return awaitsWrite ? wallMs : logState.disk.modifiedMs(logState.pathOf(segment));
+    return awaitsWrite ? wallMs : logState.disk.modifiedMs(segment.path());
   }
 }

@@ -1,242 +1,217 @@
 package io.dure.log;
 
 import io.dure.base.DiskFile;
-import io.dure.log.format.BatchFormat;
-import io.dure.log.format.BatchRecords;
 import io.dure.log.segment.BatchCursor;
+import io.dure.log.segment.IndexSearch;
 import io.dure.log.segment.Segment;
+import io.dure.log.segment.SegmentScan;
 import io.dure.log.segment.TimedOffset;
-import io.dure.log.settings.LogSettings;
-import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /**
- * Finds records by timestamp: first the segment, then a position using the time index, then the
- * batch using the headers. Only the batch whose header matches is decoded. If its records cannot be
- * decoded or are all older, the maximum timestamp in the header is used.
+ * One search for a record by timestamp. The largest timestamps select a segment, and a load then
+ * finds a position in its time index and walks the headers from there. The lookup remembers the
+ * results of its loads, so it can be repeated after each. Confined to the log's event loop.
  */
-final class TimeLookup {
-  private final LogState logState;
-  private final List<Segment> segments;
-  private final LogSettings settings;
-  private final long start;
+public final class TimeLookup {
+  /** The timestamp that stands for the largest one in a {@link Part}. */
+  private static final long LARGEST = Long.MIN_VALUE;
 
-  TimeLookup(LogState logState) {
-    this.logState = logState;
-    this.segments = logState.segments;
-    this.settings = logState.settings();
-    this.start = logState.visibleStart();
+  private record Part(Segment segment, long start, long timestampMs) {}
+
+  private final LogState log;
+  private final long end;
+  private final Map<Part, Optional<TimedOffset>> results = new HashMap<>();
+
+  TimeLookup(LogState log, long end) {
+    this.log = log;
+    this.end = end;
   }
 
-  Optional<TimedOffset> firstAtOrAfter(long timestampMs, long endExclusive) {
-    for (int i = 0; i < segments.size(); i++) {
-      Segment segment = segments.get(i);
-      if (logState.endOf(i) <= start || segment.base() >= endExclusive) {
-        continue;
-      }
-      if (segment.largest(Long.MAX_VALUE, logState.endOf(i), settings).timestampMs()
-          >= timestampMs) {
-        Optional<TimedOffset> found = firstIn(segment, timestampMs, endExclusive);
+  /** Returns the first record with a timestamp at or after {@code timestampMs}. */
+  public Optional<TimedOffset> firstAtOrAfter(long timestampMs) {
+    for (int i = log.indexOf(log.visibleStart()); isSearched(i); i++) {
+      Part part = partOf(i, timestampMs);
+      if (largestOf(part).timestampMs() >= timestampMs) {
+        Optional<TimedOffset> found = resultOf(part, FirstScan::new);
         if (found.isPresent()) {
-          return found.filter(r -> r.offset() < endExclusive);
+          return found.filter(it -> it.offset() < end);
         }
       }
     }
     return Optional.empty();
   }
 
-  /** Returns the offset at which {@link #firstAtOrAfter} begins to read, from the indexes. */
-  long offsetBefore(long timestampMs) {
-    for (int i = 0; i < segments.size(); i++) {
-      Segment segment = segments.get(i);
-      if (logState.endOf(i) > start
-          && segment.largest(Long.MAX_VALUE, logState.endOf(i), settings).timestampMs()
-              >= timestampMs) {
-        return Math.max(start, segment.offsetBefore(timestampMs, settings));
+  /**
+   * Returns the first record with the largest timestamp. The most promising segment is read until
+   * that is one that has been read, because its newest record may be deleted or uncommitted.
+   */
+  public Optional<TimedOffset> largest() {
+    while (true) {
+      Optional<Part> best = Optional.empty();
+      long bestMs = -1;
+      for (int i = log.indexOf(log.visibleStart()); isSearched(i); i++) {
+        Part part = partOf(i, LARGEST);
+        long boundMs =
+            results
+                .getOrDefault(part, Optional.of(largestOf(part)))
+                .orElse(Segment.NO_TIME)
+                .timestampMs();
+        if (boundMs > bestMs) {
+          best = Optional.of(part);
+          bestMs = boundMs;
+        }
+      }
+      boolean isFinal = best.map(results::containsKey).orElse(true);
+      Optional<TimedOffset> found = best.flatMap(it -> resultOf(it, NewestScan::new));
+      if (isFinal) {
+        return found;
       }
     }
-    return Long.MAX_VALUE;
   }
 
-  private Optional<TimedOffset> firstIn(Segment segment, long timestampMs, long endExclusive) {
-    long indexed = segment.offsetBefore(timestampMs, settings);
-    BatchCursor cursor = cursor(segment, Math.max(start, indexed));
-    while (next(cursor, segment) && cursor.baseOffset() < endExclusive) {
-      boolean matches = cursor.maxTimestamp() >= timestampMs;
-      if (matches && indexed > segment.base() && cursor.baseOffset() <= indexed) {
+  private boolean isSearched(int index) {
+    return index < log.segments.size()
+        && Math.max(log.visibleStart(), log.segments.get(index).base())
+            < Math.min(end, log.endOf(index));
+  }
+
+  private Part partOf(int index, long timestampMs) {
+    Segment segment = log.segments.get(index);
+    return new Part(segment, Math.max(log.visibleStart(), segment.base()), timestampMs);
+  }
+
+  private TimedOffset largestOf(Part part) {
+    return part.segment().summary().largest(log.settings());
+  }
+
+  private Optional<TimedOffset> resultOf(Part part, BiFunction<Part, IndexSearch, Scan> scan) {
+    return log.readWithIndexRetry(() -> {
+      if (!results.containsKey(part)) {
+        log.files.loader().require(scan.apply(part, part.segment().indexes().view(log.settings())));
+      }
+      return Objects.requireNonNull(results.get(part));
+    });
+  }
+
+  private abstract class Scan extends SegmentScan {
+    final Part part;
+    final IndexSearch indexes;
+    final BatchTimes records;
+    Optional<TimedOffset> found = Optional.empty();
+    private final long segmentEnd = log.endOf(log.indexOf(segment.base()));
+
+    Scan(Part part, IndexSearch indexes) {
+      super(part.segment(), List.of(TimeLookup.this, part));
+      this.part = part;
+      this.indexes = indexes;
+      this.records = new BatchTimes(part.start());
+    }
+
+    @Override
+    protected void end(BatchCursor cursor, DiskFile file, boolean isExhausted) {
+      if (isExhausted) {
+        cursor.verifyEnd(segmentEnd); // a corrupt length must not hide the rest of the segment
+      }
+    }
+
+    @Override
+    protected void apply() {
+      results.put(part, found);
+      records.unreadable().ifPresent(it -> log.unreadable(it.offset(), it.reason()));
+    }
+  }
+
+  private final class FirstScan extends Scan {
+    private long indexed;
+
+    FirstScan(Part part, IndexSearch indexes) {
+      super(part, indexes);
+    }
+
+    @Override
+    protected BatchCursor begin(DiskFile file) {
+      indexed = indexes.offsetBefore(part.timestampMs());
+      return indexes.cursorBefore(Math.max(part.start(), indexed), file, sizeBytes);
+    }
+
+    @Override
+    protected boolean visit(BatchCursor batch, DiskFile file) {
+      if (batch.baseOffset() >= end) {
+        return false;
+      }
+      boolean matches = batch.maxTimestamp() >= part.timestampMs();
+      if (matches && indexed > segment.base() && batch.baseOffset() <= indexed) {
         // The time index has no checksum. The lookup is repeated with a rebuilt index.
         throw BatchCursor.corrupt(
-            segment.file(), cursor.position(), "the timestamp contradicts the time index");
+            file, batch.position(), "the timestamp contradicts the time index");
       }
-      if (matches && cursor.endOffset() > start && !isEmpty(cursor)) {
-        Optional<TimedOffset> found = firstOf(segment.file(), cursor, timestampMs);
-        if (found.isPresent()) {
-          return found;
-        }
+      if (matches && batch.endOffset() > part.start() && !BatchTimes.isEmpty(batch)) {
+        found = records.firstOf(file, batch, part.timestampMs());
       } else {
-        cursor.verifyIfNearStart(); // a corrupt timestamp or record count would hide the batch
+        batch.verifyIfNearStart(); // a corrupt timestamp or record count would hide the batch
       }
+      return found.isEmpty();
     }
-    return Optional.empty();
   }
 
-  /**
-   * Returns the first record with the largest timestamp. Older segments are searched only if they
-   * may contain an earlier record with the same timestamp.
-   */
-  Optional<TimedOffset> largest(long endExclusive) {
-    TimedOffset best = Segment.NO_TIME;
-    Optional<Segment> where = Optional.empty();
-    for (int i = segments.size() - 1; i >= 0 && logState.endOf(i) > start; i--) {
-      Segment segment = segments.get(i);
-      if (segment.base() >= endExclusive) {
-        continue;
-      }
-      TimedOffset largest = segment.largest(endExclusive, logState.endOf(i), settings);
-      if (isLarger(largest, best) && !isRetained(segment, largest)) {
-        largest = largestRetained(segment, endExclusive);
-      }
-      if (isLarger(largest, best)) {
-        best = largest;
-        where = Optional.of(segment);
-      }
-    }
-    if (where.isEmpty()) {
-      return Optional.empty();
-    }
-    return firstOf(where.get().file(), batchAt(where.get(), best.offset()), best.timestampMs());
-  }
+  /** Starts at the newest batch that is known, unless its records have been removed. */
+  private final class NewestScan extends Scan {
+    private final TimedOffset largest = largestOf(part);
+    private final boolean hasAllTimes = segment.indexes().hasAllTimes();
+    private TimedOffset best = Segment.NO_TIME;
 
-  private static boolean isLarger(TimedOffset largest, TimedOffset best) {
-    return largest.timestampMs() >= Math.max(0, best.timestampMs());
-  }
-
-  /** Returns whether the batch that ends with this offset is fully retained and not empty. */
-  private boolean isRetained(Segment segment, TimedOffset largest) {
-    if (largest.offset() < start) {
-      return false;
+    NewestScan(Part part, IndexSearch indexes) {
+      super(part, indexes);
     }
-    BatchCursor batch = batchAt(segment, largest.offset());
-    return batch.baseOffset() >= start && !isEmpty(batch);
-  }
 
-  /**
-   * Like {@link Segment#largest}, but considers only the retained part of the segment. Reads its
-   * batch headers.
-   */
-  private TimedOffset largestRetained(Segment segment, long endExclusive) {
-    TimedOffset best = Segment.NO_TIME;
-    BatchCursor cursor = cursor(segment, Math.max(start, segment.base()));
-    while (next(cursor, segment) && cursor.endOffset() <= endExclusive) {
-      if (cursor.endOffset() > start
-          && cursor.maxTimestamp() > best.timestampMs()
-          && !isEmpty(cursor)) {
+    @Override
+    protected BatchCursor begin(DiskFile file) {
+      TimedOffset known = largest.offset() < end ? largest : indexes.lastTimeBelow(end);
+      if (known.offset() >= part.start()) {
+        BatchCursor batch = indexes.batchOf(known, file, sizeBytes);
+        if (batch.baseOffset() >= part.start() && !BatchTimes.isEmpty(batch)) {
+          best = known;
+          boolean skips = hasAllTimes && !known.equals(largest);
+          return indexes.cursorBefore(skips ? end - 1 : known.offset(), file, sizeBytes);
+        }
+      }
+      return indexes.cursorBefore(part.start(), file, sizeBytes);
+    }
+
+    @Override
+    protected boolean visit(BatchCursor batch, DiskFile file) {
+      batch.verifyIfNearStart();
+      if (batch.endOffset() > end) {
+        return false;
+      }
+      if (batch.endOffset() > part.start()
+          && batch.maxTimestamp() > best.timestampMs()
+          && !BatchTimes.isEmpty(batch)) {
         TimedOffset newest =
-            cursor.baseOffset() < start
-                ? newestRetained(segment.file(), cursor)
-                : new TimedOffset(cursor.endOffset() - 1, cursor.maxTimestamp());
+            batch.baseOffset() < part.start()
+                ? records.newestRetained(file, batch)
+                : batch.larger(best);
         best = newest.timestampMs() > best.timestampMs() ? newest : best;
       }
-    }
-    return best;
-  }
-
-  private BatchCursor cursor(Segment segment, long from) {
-    return segment.cursorBefore(from, settings);
-  }
-
-  /** Advances to the next batch. A corrupt length must not hide the rest of the segment. */
-  private boolean next(BatchCursor cursor, Segment segment) {
-    boolean found = cursor.next();
-    if (!found) {
-      cursor.verifyEnd(logState.endOf(logState.indexOfBase(segment.base())));
-    }
-    return found;
-  }
-
-  private BatchCursor batchAt(Segment segment, long offset) {
-    return cursor(segment, offset).seek(offset);
-  }
-
-  /** Returns whether compaction has removed all records of the batch. */
-  private static boolean isEmpty(BatchCursor cursor) {
-    return BatchFormat.count(cursor.header(), cursor.headerAt()) == 0;
-  }
-
-  /**
-   * Returns the first record of a batch with at least the given timestamp, which the header
-   * indicates is present. Returns empty if that record is below the log start offset.
-   */
-  private Optional<TimedOffset> firstOf(DiskFile file, BatchCursor cursor, long timestampMs) {
-    var newest = new Newest(timestampMs);
-    boolean whole = read(file, cursor, newest);
-    return newest.reachedTarget()
-        ? Optional.of(newest.found)
-        : whole && cursor.baseOffset() < start
-            ? Optional.empty()
-            : Optional.of(byHeader(cursor, newest));
-  }
-
-  /** Returns the first record with the largest timestamp at or after the log start offset. */
-  private TimedOffset newestRetained(DiskFile file, BatchCursor cursor) {
-    var newest = new Newest(Long.MAX_VALUE);
-    return read(file, cursor, newest) ? newest.found : byHeader(cursor, newest);
-  }
-
-  /**
-   * Returns the earliest offset that could match, so that a reader that starts there misses no
-   * records.
-   */
-  private TimedOffset byHeader(BatchCursor cursor, Newest newest) {
-    long offset = Math.clamp(newest.next, cursor.baseOffset(), cursor.endOffset() - 1);
-    return new TimedOffset(Math.max(start, offset), cursor.maxTimestamp());
-  }
-
-  /**
-   * Tracks the newest record at or after the log start offset, until a record reaches the target
-   * timestamp.
-   */
-  private final class Newest {
-    private final long targetMs;
-    private TimedOffset found = Segment.NO_TIME;
-    private long next;
-
-    private Newest(long targetMs) {
-      this.targetMs = targetMs;
+      return best.timestampMs() < largest.timestampMs();
     }
 
-    private boolean add(long offset, long timestampMs) {
-      next = offset + 1;
-      if (offset >= start && (found.offset() < 0 || timestampMs > found.timestampMs())) {
-        found = new TimedOffset(offset, timestampMs);
+    @Override
+    protected void end(BatchCursor cursor, DiskFile file, boolean isExhausted) {
+      super.end(cursor, file, isExhausted);
+      if (best.timestampMs() >= 0) {
+        found =
+            records.firstOf(
+                file,
+                indexes.cursorBefore(best.offset(), file, sizeBytes).seek(best.offset()),
+                best.timestampMs());
       }
-      return !reachedTarget();
     }
-
-    private boolean reachedTarget() {
-      return found.offset() >= 0 && found.timestampMs() >= targetMs;
-    }
-  }
-
-  /** Returns whether the records could be decoded. */
-  private boolean read(DiskFile file, BatchCursor cursor, Newest newest) {
-    ByteBuffer bytes = ByteBuffer.allocate((int) (cursor.nextPosition() - cursor.position()));
-    file.read(cursor.position(), bytes);
-    bytes.flip();
-    if (!BatchFormat.crcMatches(bytes, 0, bytes.limit())) {
-      throw BatchCursor.corrupt(
-          file,
-          cursor.position(),
-          "the checksum of the batch at offset " + cursor.baseOffset() + " does not match");
-    }
-    Optional<String> flaw =
-        BatchRecords.read(
-            bytes,
-            0,
-            BatchRecords.Extent.TIMES,
-            record -> newest.add(record.offset(), record.timestamp()));
-    flaw.ifPresent(why -> logState.unreadable(cursor.baseOffset(), why));
-    return flaw.isEmpty();
   }
 }

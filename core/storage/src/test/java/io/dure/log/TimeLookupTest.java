@@ -46,14 +46,14 @@ class TimeLookupTest {
     append(hostile);
     append(LogFixture.batch(1, 10, 3_000));
 
-    assertThat(log.firstAtOrAfter(1_500, log.endOffset()).orElseThrow().timestampMs())
+    assertThat(log.lookup(log.endOffset()).firstAtOrAfter(1_500).orElseThrow().timestampMs())
         .as(description)
         .isEqualTo(HostileBatches.NEWEST_MS);
-    assertThat(log.firstAtOrAfter(1_500, log.endOffset()).orElseThrow().offset())
+    assertThat(log.lookup(log.endOffset()).firstAtOrAfter(1_500).orElseThrow().offset())
         .isBetween(2L, 2L + records - 1);
-    assertThat(log.maxTimestamp(2 + records).orElseThrow().timestampMs())
+    assertThat(log.lookup(2 + records).largest().orElseThrow().timestampMs())
         .isEqualTo(HostileBatches.NEWEST_MS);
-    assertThat(log.firstAtOrAfter(2_500, log.endOffset()))
+    assertThat(log.lookup(log.endOffset()).firstAtOrAfter(2_500))
         .contains(new TimedOffset(2 + records, 3_000));
   }
 
@@ -73,7 +73,7 @@ class TimeLookupTest {
 
     PartitionLog reopened = PartitionLog.open(disk, "orders-0", LogSettings.DEFAULT);
 
-    assertThat(reopened.firstAtOrAfter(1_500, 40)).contains(new TimedOffset(1, 2_000));
+    assertThat(reopened.lookup(40).firstAtOrAfter(1_500)).contains(new TimedOffset(1, 2_000));
   }
 
   @Test
@@ -82,10 +82,10 @@ class TimeLookupTest {
     append(HostileBatches.notGzip());
     assertThat(log.takeUnreadable()).isEmpty();
 
-    log.firstAtOrAfter(0, 2);
+    log.lookup(2).firstAtOrAfter(0);
     assertThat(log.takeUnreadable())
         .hasValueSatisfying(batch -> assertThat(batch.offset()).isZero());
-    log.maxTimestamp(2);
+    log.lookup(2).largest();
     assertThat(log.takeUnreadable()).isEmpty();
   }
 
@@ -96,7 +96,7 @@ class TimeLookupTest {
     append(batch);
     append(batch(2_000));
 
-    assertThat(log.firstAtOrAfter(1_500, 3)).contains(new TimedOffset(1, 5_000));
+    assertThat(log.lookup(3).firstAtOrAfter(1_500)).contains(new TimedOffset(1, 5_000));
   }
 
   @ParameterizedTest
@@ -109,15 +109,15 @@ class TimeLookupTest {
       append(batch(1_000));
       append(batch(2_000));
     }
-    assertThat(log.maxTimestamp(3)).contains(new TimedOffset(0, 5_000));
+    assertThat(log.lookup(3).largest()).contains(new TimedOffset(0, 5_000));
 
     log.moveStart(1);
-    assertThat(log.maxTimestamp(3)).contains(new TimedOffset(2, 2_000));
-    assertThat(log.firstAtOrAfter(1_500, 3)).contains(new TimedOffset(2, 2_000));
-    assertThat(log.firstAtOrAfter(3_000, 3)).isEmpty();
+    assertThat(log.lookup(3).largest()).contains(new TimedOffset(2, 2_000));
+    assertThat(log.lookup(3).firstAtOrAfter(1_500)).contains(new TimedOffset(2, 2_000));
+    assertThat(log.lookup(3).firstAtOrAfter(3_000)).isEmpty();
 
     log.moveStart(3);
-    assertThat(log.maxTimestamp(3)).isEmpty();
+    assertThat(log.lookup(3).largest()).isEmpty();
   }
 
   @Test
@@ -127,6 +127,6 @@ class TimeLookupTest {
     append(batch(5_000));
     log.moveStart(1);
 
-    assertThat(log.maxTimestamp(6)).contains(new TimedOffset(3, 5_000));
+    assertThat(log.lookup(6).largest()).contains(new TimedOffset(3, 5_000));
   }
 }

@@ -1,100 +1,159 @@
 package io.dure.runtime.host;
 
 import io.dure.base.DiskException;
+import io.dure.log.files.Load;
+import io.dure.log.files.LoadNeeded;
+import io.dure.log.files.Loader;
 import io.dure.log.segment.UncachedRange;
-import java.util.ArrayList;
-import java.util.List;
+import io.dure.runtime.loop.FlushQueue;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /**
- * Brings records of one log from the device into the page cache on other threads, so that its event
- * loop does not wait for them. Confined to that loop.
+ * Runs the reads of one log so that its event loop does not wait for the device. A read that needs
+ * a {@link Load} ends, and is repeated after another thread has run the load. Readers that need the
+ * same load share it, so there are no more loads than readers. Confined to that loop.
  */
 public final class DeviceLoads {
-  /** If a load has no effect, as on a failing device, reads proceed without one for this long. */
+  /**
+   * If loading records has no effect, as on a failing device, they are read directly for this long.
+   * A failed load is reported for the same time.
+   */
   private static final int PAUSE_MS = 1_000;
 
   private final LoopContext context;
   private final GroupCommitLog owner;
-  private List<Runnable> waiters = List.of();
-  private boolean isLoading;
+  private final Loader loader;
+
+  /** The tasks that wait for each running load, by its key. */
+  private final Map<Object, Set<Runnable>> running = new HashMap<>(0);
+
+  private Optional<Object> lastNeeded = Optional.empty();
   private long pausedUntilMs = Long.MIN_VALUE;
 
   DeviceLoads(LoopContext context, GroupCommitLog owner) {
     this.context = context;
     this.owner = owner;
+    this.loader = owner.log().files().loader();
+  }
+
+  /** Runs a read, or returns empty if it is to be repeated {@linkplain #afterLoad after a load}. */
+  public <T> Optional<T> attempt(Supplier<T> read) {
+    return attempt(false, read);
   }
 
   /**
-   * Runs a consumer's read once the records from {@code offset} are in memory. The log may be
-   * closing by then.
-   */
-  public void whenInMemory(long offset, int maxBytes, Runnable read) {
-    Optional<UncachedRange> range = uncached(offset, maxBytes);
-    if (range.isEmpty() || !owner.beginWork()) {
-      read.run();
-      return;
-    }
-    context.reads().submit(range.get()::load, context.loop(), endingWork(read));
-  }
-
-  /**
-   * Returns whether a read can run now. Otherwise, it is to be repeated {@linkplain #afterLoad
-   * after the load}, of which there is one at a time.
+   * Like {@link #attempt(Supplier)}.
    *
    * @param isUrgent whether the load precedes those of clients, and does not yield to flushes
    */
-  public boolean isInMemory(long offset, int maxBytes, boolean isUrgent) {
-    Optional<UncachedRange> range =
-        context.clock().nowMs() < pausedUntilMs ? Optional.empty() : uncached(offset, maxBytes);
-    if (range.isEmpty() || !(isLoading || owner.beginWork())) {
-      return true;
+  public <T> Optional<T> attempt(boolean isUrgent, Supplier<T> read) {
+    try {
+      return Optional.of(loader.deferring(read));
+    } catch (LoadNeeded needed) {
+      Object key = needed.load().key();
+      if (!running.containsKey(key)) {
+        if (!owner.beginWork()) {
+          return Optional.of(loader.waiting(read));
+        }
+        running.put(key, new LinkedHashSet<>(2));
+        new Run(needed.load(), isUrgent).submit();
+      }
+      lastNeeded = Optional.of(key);
+      return Optional.empty();
     }
-    if (!isLoading) {
-      isLoading = true;
-      Runnable done = () -> onLoaded(range.get());
+  }
+
+  /** Ends the current {@link #attempt} unless the records from {@code offset} are in memory. */
+  public void requireRecords(long offset, int maxBytes) {
+    owner
+        .log()
+        .uncached(offset, maxBytes)
+        .filter(_ -> context.clock().nowMs() >= pausedUntilMs)
+        .ifPresent(loader::require);
+  }
+
+  /**
+   * Returns whether the records from {@code offset} can be read now, outside an {@link #attempt}.
+   */
+  public boolean isInMemory(long offset, int maxBytes, boolean isUrgent) {
+    try {
+      return attempt(
+              isUrgent,
+              () -> {
+                requireRecords(offset, maxBytes);
+                return true;
+              })
+          .isPresent();
+    } catch (DiskException _) {
+      return true; // the read reports it
+    }
+  }
+
+  /**
+   * Runs a task when the load of the last unsuccessful attempt has ended; once for equal tasks. The
+   * log may be closed by then.
+   */
+  public void afterLoad(Runnable task) {
+    lastNeeded
+        .map(running::get)
+        .ifPresentOrElse(waiters -> waiters.add(task), () -> context.loop().execute(task));
+  }
+
+  /** Queues each step of a load behind the work of other readers. */
+  private final class Run {
+    private final Load load;
+    private final boolean isUrgent;
+    private boolean isFinished;
+    private Optional<DiskException> failure = Optional.empty();
+
+    Run(Load load, boolean isUrgent) {
+      this.load = load;
+      this.isUrgent = isUrgent;
+    }
+
+    void submit() {
+      FlushQueue threads = load.isLong() ? context.backgroundTasks() : context.reads();
+      Runnable step = () -> catching(() -> isFinished = load.step());
       if (isUrgent) {
-        context.reads().submitFirst(range.get()::load, context.loop(), done);
+        threads.submitFirst(step, context.loop(), this::onStep);
       } else {
-        context.reads().submit(range.get()::load, context.loop(), done);
+        threads.submit(step, context.loop(), this::onStep);
       }
     }
-    return false;
-  }
 
-  /** Runs a task when the load for a failed {@link #isInMemory} has ended; once for equal tasks. */
-  public void afterLoad(Runnable task) {
-    if (!isLoading) {
-      context.loop().execute(task);
-    } else if (waiters.isEmpty()) {
-      waiters = new ArrayList<>(List.of(task));
-    } else if (!waiters.contains(task)) {
-      waiters.add(task);
+    private void catching(Runnable work) {
+      try {
+        work.run();
+      } catch (DiskException e) {
+        failure = Optional.of(e);
+      }
     }
-  }
 
-  private void onLoaded(UncachedRange range) {
-    if (!range.isLoaded()) {
-      pausedUntilMs = context.clock().nowMs() + PAUSE_MS;
+    private void onStep() {
+      if (failure.isEmpty() && !owner.isClosing()) {
+        if (!isFinished) {
+          submit();
+          return;
+        }
+        catching(load::complete);
+      }
+      failure.ifPresent(cause -> {
+        loader.onFailure(load, cause);
+        context.loop().schedule(PAUSE_MS, () -> loader.forget(cause));
+      });
+      if (load instanceof UncachedRange range && !range.isLoaded()) {
+        pausedUntilMs = context.clock().nowMs() + PAUSE_MS;
+      }
+      Set<Runnable> waiters = Objects.requireNonNull(running.remove(load.key()));
+      lastNeeded = lastNeeded.filter(running::containsKey);
+      owner.endWork(); // may close the log
+      waiters.forEach(Runnable::run); // now, because the next load could displace the result
     }
-    owner.endWork(); // may close the file
-    isLoading = false;
-    waiters.forEach(context.loop()::execute);
-    waiters = List.of();
-  }
-
-  private Optional<UncachedRange> uncached(long offset, int maxBytes) {
-    try {
-      return owner.log().uncached(offset, maxBytes);
-    } catch (DiskException _) {
-      return Optional.empty(); // the read reports it
-    }
-  }
-
-  private Runnable endingWork(Runnable then) {
-    return () -> {
-      owner.endWork();
-      then.run();
-    };
   }
 }

@@ -2,7 +2,8 @@ package io.dure.runtime.host;
 
 import io.dure.base.Clock;
 import io.dure.base.Disk;
-import io.dure.log.segment.LogFiles;
+import io.dure.log.index.IndexCache;
+import io.dure.log.index.LogFiles;
 import io.dure.memory.MemoryBudget;
 import io.dure.memory.MemoryBudgets;
 import io.dure.runtime.durability.DurabilityContext;
@@ -43,6 +44,7 @@ public record LoopContext(
     DirectoryLocks directories,
     NewDirectories newDirectories,
     FileReaper reaper,
+    IndexCache indexes,
     MemoryBudget tailBytes,
     ReplicationThrottle replicationThrottle,
     DiskSpaceGuard diskSpace,
@@ -69,7 +71,7 @@ public record LoopContext(
         states,
         journal(),
         newDirectories,
-        (files, directory) -> new LogFiles(files, directory, reaper.forLog()));
+        (files, directory) -> new LogFiles(files, directory, reaper.forLog(), indexes));
   }
 
   /**

@@ -8,7 +8,7 @@ import io.dure.base.PartitionId;
 import io.dure.durability.Completeness;
 import io.dure.durability.Evidence;
 import io.dure.log.PartitionLog;
-import io.dure.log.segment.LogFiles;
+import io.dure.log.index.LogFiles;
 import io.dure.log.segment.TimedOffset;
 import io.dure.log.settings.LogSettings;
 import io.dure.metadata.ClusterImage;
@@ -119,7 +119,7 @@ public final class MetadataRecovery {
     return new Found(
         states.quorum().joinedEpoch(),
         image.endOffset(),
-        log.maxTimestamp(log.endOffset()).map(TimedOffset::timestampMs),
+        log.lookup(log.endOffset()).largest().map(TimedOffset::timestampMs),
         VoterRecordReader.recovered(founders, snapshot, log).newest(),
         image,
         new LogSummary(

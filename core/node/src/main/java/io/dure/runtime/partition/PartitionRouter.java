@@ -35,6 +35,7 @@ import io.dure.runtime.partition.append.PartitionAppends;
 import io.dure.runtime.partition.append.TransactionalAppends;
 import io.dure.runtime.partition.read.HostedBackupLog;
 import io.dure.runtime.partition.read.HostedLeaderLog;
+import io.dure.runtime.partition.read.OffsetLookup;
 import io.dure.runtime.partition.read.PartitionReads;
 import io.dure.runtime.partition.read.TieredLog;
 import io.dure.runtime.partition.replica.CommitWatchers;
@@ -346,22 +347,24 @@ public final class PartitionRouter implements Partitions {
   @Override
   public void read(
       PartitionId partition, ReadRequest request, Executor caller, Consumer<ReadOutcome> done) {
-    // The replica is looked up again, because it may be closed while its records are loaded.
-    Runnable read = () -> readNow(partition, request, caller, done);
-    onServedReplica(
-        partition,
-        (_, host) ->
-            host.groupCommitLog().loads().whenInMemory(request.offset(), request.maxBytes(), read),
-        read);
-  }
 
-  private void readNow(
-      PartitionId partition, ReadRequest request, Executor caller, Consumer<ReadOutcome> done) {
     onServedReplica(
         partition,
         (_, host) ->
             PartitionReads.read(
-                host, metadata.isMinority(), request, outcome -> Loop.reply(caller, done, outcome)),
+                host,
+                metadata.isMinority(),
+                request,
+                outcome -> {
+                  if (outcome instanceof ReadOutcome.Loading loading && !loading.isRemote()) {
+                    // The replica is looked up again, because it may be closed during the load.
+                    host.groupCommitLog()
+                        .loads()
+                        .afterLoad(() -> read(partition, request, caller, done));
+                  } else {
+                    Loop.reply(caller, done, outcome);
+                  }
+                }),
         () ->
             Loop.reply(
                 caller,
@@ -402,7 +405,11 @@ public final class PartitionRouter implements Partitions {
     onServedReplica(
         partition,
         (loop, host) -> {
-          if (host.partition().leads()) {
+          if (!host.start().canMoveTo(offset)) {
+            host.groupCommitLog()
+                .loads()
+                .afterLoad(() -> deleteRecords(partition, offset, deadlineMs, caller, done));
+          } else if (host.partition().leads()) {
             TieredLog.of(host).delete(offset, deadlineMs, caller, done);
           } else {
             Loop.reply(
@@ -419,30 +426,12 @@ public final class PartitionRouter implements Partitions {
       int leaderEpoch,
       Executor caller,
       Consumer<LocateOutcome> done) {
-    Runnable locate = () -> locateNow(partition, what, leaderEpoch, caller, done);
-    if (what instanceof Locate.AtTime at) {
-      onServedReplica(
-          partition, (_, host) -> PartitionReads.whenInMemory(host, at, locate), locate);
-    } else {
-      locate.run();
-    }
-  }
 
-  private void locateNow(
-      PartitionId partition,
-      Locate what,
-      int leaderEpoch,
-      Executor caller,
-      Consumer<LocateOutcome> done) {
     onServedReplica(
         partition,
         (loop, host) ->
-            PartitionReads.locate(
-                host,
-                metadata.isMinority(),
-                what,
-                leaderEpoch,
-                outcome -> Loop.reply(caller, done, outcome)),
+            new OffsetLookup(host, what, leaderEpoch, outcome -> Loop.reply(caller, done, outcome))
+                .run(),
         () ->
             Loop.reply(
                 caller, done, new LocateOutcome.Rejected(absent(partition), leaderOf(partition))));

@@ -6,6 +6,7 @@ import io.dure.log.settings.CompactionSettings;
 import io.dure.log.settings.LogSettings;
 import io.dure.log.settings.Retention;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.TopicSettings;
 import java.util.List;
 
@@ -15,7 +16,8 @@ public final class LogSettingsFactory {
 
   /** Returns the settings with the file formats that the cluster's storage version allows. */
   public static LogSettings withFormatsOf(ClusterImage image, LogSettings settings) {
-    return settings.withRecordsEpochs(image.level(Feature.STORAGE_VERSION) >= 1);
+    return settings.withFormats(
+        image.level(Feature.STORAGE_VERSION) >= 1, FeatureLevel.RELEASE_0_4.isReached(image));
   }
 
   /**
@@ -38,6 +40,7 @@ public final class LogSettingsFactory {
         topic.get(TopicKeys.PREALLOCATE),
         topic.acknowledgesUnflushed(internal),
         LogSettings.DEFAULT.recordsEpochs(),
+        LogSettings.DEFAULT.recordsTimestamps(),
         policies.contains("delete")
             ? new Retention(
                 topic.get(TopicKeys.RETENTION_MS),

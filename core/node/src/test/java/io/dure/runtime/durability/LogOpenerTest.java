@@ -8,7 +8,7 @@ import io.dure.base.TopicId;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.LogFixture;
-import io.dure.log.segment.LogFiles;
+import io.dure.log.index.LogFiles;
 import io.dure.log.settings.LogSettings;
 import io.dure.replication.ReplicaState;
 import io.dure.runtime.loop.ManualFlushes;

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.Modified;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.LogFixture;
-import io.dure.log.segment.LogFiles;
+import io.dure.log.index.IndexCache;
+import io.dure.log.index.LogFiles;
 import io.dure.log.settings.LogSettings;
+import io.dure.memory.MemoryBudget;
 import io.dure.runtime.loop.ManualFlushes;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
@@ -24,7 +26,11 @@ class FileReaperTest {
   private PartitionLog log = open();
 
   private PartitionLog open() {
-    return PartitionLog.open(new LogFiles(disk, "t-0", reaper.forLog()), ONE_BATCH, 0, -1);
+    return PartitionLog.open(
+        new LogFiles(disk, "t-0", reaper.forLog(), new IndexCache(MemoryBudget.unlimited())),
+        ONE_BATCH,
+        0,
+        -1);
   }
 
   private void append(int segments) {

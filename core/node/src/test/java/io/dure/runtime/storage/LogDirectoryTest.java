@@ -56,8 +56,8 @@ class LogDirectoryTest {
   void unwrittenLogOnlyLooksForItsDirectory() {
     PartitionLog log = open(observed);
     assertThat(log.read(0, 1_000, 0).sizeBytes()).isZero();
-    assertThat(log.firstAtOrAfter(0, 0)).isEmpty();
-    assertThat(log.maxTimestamp(0)).isEmpty();
+    assertThat(log.lookup(0).firstAtOrAfter(0)).isEmpty();
+    assertThat(log.lookup(0).largest()).isEmpty();
     assertThat(log.abortedIn(0, 0)).isEmpty();
     assertThat(log.producersAtStart().remaining()).isZero();
     assertThat(log.retentionStartOffset(0, 0, 1_000)).isZero();

@@ -4,6 +4,7 @@ import io.dure.base.Disk;
 import io.dure.base.DiskFile;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.EmptyBatch;
+import io.dure.log.index.LogFiles;
 import io.dure.log.segment.Segment;
 import io.dure.log.settings.LogSettings;
 import java.nio.ByteBuffer;
@@ -15,7 +16,7 @@ import java.nio.ByteBuffer;
  * it. Ranges of offsets without records become {@link EmptyBatch}es.
  */
 public final class SegmentWriter {
-  public static final String CLEANED = ".cleaned";
+  public static final String CLEANED = LogFiles.STAGED;
   public static final String SWAP = ".swap";
 
   private static final int BUFFER_BYTES = 256 << 10;
@@ -123,5 +124,6 @@ public final class SegmentWriter {
   public void abandon() {
     file.close();
     disk.delete(name);
+    segment.discardStaged();
   }
 }

@@ -4,7 +4,7 @@ import io.dure.base.Disk;
 import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.log.files.FileRemover;
-import io.dure.log.segment.LogFiles;
+import io.dure.log.index.LogFiles;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,10 +70,11 @@ public final class ProducerSnapshots {
   }
 
   private Optional<Snapshot> read(long end, String path) {
-    if (!disk.exists(path)) {
+    Optional<DiskFile> opened = disk.openExisting(path);
+    if (opened.isEmpty()) {
       return Optional.empty();
     }
-    try (DiskFile file = disk.open(path)) {
+    try (DiskFile file = opened.get()) {
       ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
       file.read(0, bytes);
       var table = new ProducerTable();
@@ -124,6 +125,11 @@ public final class ProducerSnapshots {
   /** Writes the snapshot at the base of a new segment, without a flush. */
   public void writeAtBase(long base, byte[] encoded) {
     writeOpen(base, encoded).close();
+  }
+
+  /** Returns whether a snapshot was written at an offset, whether or not it is intact. */
+  public boolean contains(long end) {
+    return ends().contains(end);
   }
 
   public boolean isEmpty() {

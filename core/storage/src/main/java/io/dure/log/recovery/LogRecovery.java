@@ -10,14 +10,11 @@ import io.dure.log.files.FileRemover;
 import io.dure.log.format.BatchCheck;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.EpochHistory;
-import io.dure.log.producer.AbortedReplay;
+import io.dure.log.index.LogFiles;
 import io.dure.log.producer.ProducerReplay;
 import io.dure.log.producer.ProducerSnapshots;
 import io.dure.log.producer.ProducerTable;
-import io.dure.log.segment.AbortedIndex;
 import io.dure.log.segment.DurableTruncation;
-import io.dure.log.segment.IndexVerification;
-import io.dure.log.segment.LogFiles;
 import io.dure.log.segment.RecoveryPoint;
 import io.dure.log.segment.Segment;
 import io.dure.log.settings.LogSettings;
@@ -54,7 +51,7 @@ public final class LogRecovery {
   private final List<Segment> leftovers = new ArrayList<>(0);
   private EpochHistory history = EpochHistory.EMPTY;
   private ProducerTable producers = new ProducerTable();
-  private long checkpointEnd;
+
   private final long minEnd;
   private final EpochCheck epochCheck;
   private boolean damaged;
@@ -114,6 +111,9 @@ public final class LogRecovery {
     boolean gap = false;
     for (long base : later) {
       if (base == history.end() && !gap) {
+        segments.getLast().finish(settings);
+        segments.getLast().closeFile();
+        segments.getLast().onClosed();
         segments.add(Segment.empty(files, base));
         scan(segments.getLast());
       } else {
@@ -267,9 +267,6 @@ public final class LogRecovery {
   private RecoveryPoint restoreOrLower(RecoveryPoint known, SortedSet<Long> bases) {
     try {
       restore(known, bases);
-      if (hasMoreData(segments.getLast())) {
-        segments.getLast().loadIndexes(settings);
-      }
       return known;
     } catch (DiskException e) {
       Optional<RecoveryPoint.Extent> last =
@@ -299,7 +296,7 @@ public final class LogRecovery {
 
   private void restore(RecoveryPoint recoveryPoint, SortedSet<Long> bases) {
     history = recoveryPoint.history();
-    checkpointEnd = recoveryPoint.end();
+
     List<RecoveryPoint.Extent> flushed = recoveryPoint.segments();
     var versions = new TreeMap<Long, Integer>();
     flushed.forEach(it -> versions.put(it.base(), it.version()));
@@ -321,10 +318,14 @@ public final class LogRecovery {
       Segment segment = last ? Segment.at(files, recoveryPoint) : Segment.closed(files, extent);
       segments.add(segment);
     }
+    Optional<DiskException> unindexed =
+        segments.getLast().indexes().recover(recoveryPoint, settings);
+    if (unindexed.isPresent() && hasMoreData(segments.getLast())) {
+      throw unindexed.get();
+    }
     if (recoveryPoint.producers() > 0) {
       producers =
-          IndexVerification.readWithIndexRetry(
-              segments,
+          files.readWithIndexRetry(
               () -> new ProducerReplay(snapshots, segments, settings).until(recoveryPoint.end()));
     }
   }
@@ -362,7 +363,7 @@ public final class LogRecovery {
       segment.noteBatch(chunk, at, settings);
       history =
           history.append(BatchFormat.leaderEpoch(chunk, at), BatchFormat.endOffset(chunk, at));
-      producers.apply(chunk, at).ifPresent(aborted -> abortedOf(segment).add(aborted));
+      producers.apply(chunk, at).ifPresent(aborted -> segment.aborted().add(aborted));
       at += size;
     }
     long end = segment.sizeBytes();
@@ -389,16 +390,6 @@ public final class LogRecovery {
    */
   private static void rewrite(DiskFile file, long position, ByteBuffer batch) {
     file.write(position, batch);
-  }
-
-  /**
-   * Returns the segment's aborted transaction index as of the recovery point, plus the entries
-   * scanned since.
-   */
-  private AbortedIndex abortedOf(Segment segment) {
-    var replay = new ProducerReplay(snapshots, segments, settings);
-    return IndexVerification.readWithIndexRetry(
-        segments, () -> AbortedReplay.indexOf(segment, replay, checkpointEnd));
   }
 
   private boolean headerFits(ByteBuffer chunk, int at, long room) {

@@ -24,7 +24,7 @@ public final class BatchCursor {
   private static final int FIRST_READ_BYTES = 4096;
 
   /** While batches are small, each read is twice as large as the last, up to this size. */
-  private static final int MAX_READ_BYTES = 32 << 10;
+  static final int MAX_READ_BYTES = 32 << 10;
 
   /** After a batch of this size, a read for each header is cheaper than copying the records. */
   private static final int LARGE_BATCH_BYTES = 4096;
@@ -201,6 +201,21 @@ public final class BatchCursor {
 
   public long maxTimestamp() {
     return BatchFormat.maxTimestamp(chunk, at);
+  }
+
+  /**
+   * Returns the largest timestamp and the last offset of this batch if it is newer than {@code
+   * before}, and otherwise that.
+   */
+  public TimedOffset larger(TimedOffset before) {
+    return maxTimestamp() > before.timestampMs()
+        ? new TimedOffset(endOffset() - 1, maxTimestamp())
+        : before;
+  }
+
+  /** Returns a cursor that continues after this batch, in another handle of the same file. */
+  BatchCursor continuedIn(DiskFile reopened) {
+    return new BatchCursor(reopened, next, limit, nextOffset);
   }
 
   /**

@@ -1,72 +1,100 @@
 package io.dure.log.segment;
 
-import io.dure.base.DiskException;
-import io.dure.base.DiskFile;
+import io.dure.log.index.IndexField;
+import io.dure.log.index.IndexFile;
+import io.dure.log.index.IndexKind;
+import io.dure.log.index.IndexPage;
+import io.dure.log.index.LogFiles;
 import io.dure.log.settings.LogSettings;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 
-/** The offset index and the time index of one segment, in memory. */
-record Indexes(OffsetIndex offsets, TimeIndex times) {
-  static Indexes empty(long base) {
-    return new Indexes(new OffsetIndex(base), new TimeIndex(base));
-  }
-
+/** The offset index and the time index of one segment, which are written together. */
+record Indexes(long base, IndexFile offsets, IndexFile times) {
   /**
-   * Returns empty indexes if corruption prevents their rebuild, so that appends continue until it
-   * is repaired. A missing entry only makes a read start earlier.
+   * A dense index is written in smaller portions, because thousands of logs would otherwise each
+   * hold a page after a few KiB of records.
    */
-  static Indexes orEmpty(long base, Supplier<Indexes> load) {
-    try {
-      return load.get();
-    } catch (DiskException e) {
-      if (!e.isCorrupt()) {
-        throw e;
-      }
-      return empty(base);
+  private static final int INTERVAL_BYTES_PER_UNWRITTEN = 8;
+
+  private static final int MIN_UNWRITTEN = 16;
+  private static final int MAX_UNWRITTEN = 500;
+
+  static Indexes empty(LogFiles files, long base, String staging) {
+    return new Indexes(
+        base,
+        new IndexFile(files, IndexKind.OFFSETS, base, staging, 0),
+        new IndexFile(files, IndexKind.TIMES, base, staging, 0));
+  }
+
+  /** Returns a search for the event loop, which uses the cache. */
+  IndexSearch search() {
+    return new IndexSearch(base, offsets, times);
+  }
+
+  /** Returns a search for another thread. */
+  IndexSearch view() {
+    return new IndexSearch(base, offsets.view(), times.view());
+  }
+
+  /** Returns the position of the last entry, or 0. */
+  int lastPosition() {
+    return offsets.count() == 0
+        ? 0
+        : (int) offsets.tail().get(IndexField.POSITION, offsets.count() - 1);
+  }
+
+  /** Returns the offset of the last entry, or -1. */
+  long lastOffset() {
+    return offsets.count() == 0
+        ? -1
+        : base + offsets.tail().get(IndexField.OFFSET, offsets.count() - 1);
+  }
+
+  TimedOffset lastTime() {
+    return search().lastTimeBelow(Long.MAX_VALUE);
+  }
+
+  void add(long lastOffset, int position, TimedOffset largest) {
+    offsets.append().putInt((int) (lastOffset - base)).putInt(position);
+    addTime(largest);
+  }
+
+  /** Adds a time entry if its timestamp is larger than that of the last one. */
+  void addTime(TimedOffset largest) {
+    long lastMs =
+        times.count() == 0 ? -1 : times.tail().get(IndexField.TIMESTAMP, times.count() - 1);
+    if (largest.timestampMs() > lastMs) {
+      times.append().putLong(largest.timestampMs()).putInt((int) (largest.offset() - base));
     }
   }
 
-  /** Builds the indexes from the headers of the batches in the first {@code sizeBytes}. */
-  static Indexes rebuilt(long base, DiskFile batches, int sizeBytes, LogSettings settings) {
-    Indexes both = empty(base);
-    TimedOffset best = Segment.NO_TIME;
-    long indexedAt = 0;
-    var cursor = new BatchCursor(batches, 0, sizeBytes, base);
-    while (cursor.next()) {
-      if (cursor.maxTimestamp() > best.timestampMs()) {
-        best = new TimedOffset(cursor.endOffset() - 1, cursor.maxTimestamp());
-      }
-      if (cursor.position() - indexedAt > settings.indexIntervalBytes()) {
-        both.offsets.add(cursor.endOffset() - 1, (int) cursor.position());
-        both.times.add(best);
-        indexedAt = cursor.position();
-      }
+  /** Indexes a stored batch if an entry is due, and returns the largest timestamp including it. */
+  TimedOffset addStored(BatchCursor batch, TimedOffset before, LogSettings settings) {
+    TimedOffset largest = batch.larger(before);
+    if (batch.position() - lastPosition() > settings.indexIntervalBytes()) {
+      add(batch.endOffset() - 1, (int) batch.position(), largest);
+      forBoth(it -> it.writeIfDue(IndexPage.ENTRIES));
     }
-    return both;
+    return largest;
   }
 
-  /**
-   * Returns the largest timestamp of the batches that end at or before {@code endOffset}. Reads all
-   * headers after the last time index entry and verifies that entry against its batch.
-   */
-  TimedOffset largestBelow(long endOffset, DiskFile batches, int sizeBytes) {
-    TimedOffset best = times.lastBelow(endOffset);
-    BatchCursor cursor =
-        offsets.cursorBefore(best.timestampMs() < 0 ? -1 : best.offset(), batches, sizeBytes);
-    if (best.timestampMs() >= 0) {
-      cursor.seek(best.offset());
-      if (cursor.endOffset() - 1 != best.offset() || cursor.maxTimestamp() != best.timestampMs()) {
-        throw BatchCursor.corrupt(
-            batches, cursor.position(), "the timestamp contradicts the time index");
-      }
-      cursor.verifyIfNearStart();
-    }
-    while (cursor.next() && cursor.baseOffset() < endOffset) {
-      cursor.verifyIfNearStart();
-      if (cursor.endOffset() <= endOffset && cursor.maxTimestamp() > best.timestampMs()) {
-        best = new TimedOffset(cursor.endOffset() - 1, cursor.maxTimestamp());
-      }
-    }
-    return best;
+  void writeIfDue(LogSettings settings) {
+    int least =
+        Math.clamp(
+            settings.indexIntervalBytes() / INTERVAL_BYTES_PER_UNWRITTEN,
+            MIN_UNWRITTEN,
+            MAX_UNWRITTEN);
+    offsets.writeIfDue(least);
+    times.writeIfDue(least);
+  }
+
+  void truncate(long endOffset) {
+    offsets.truncate(IndexField.OFFSET, endOffset - 1 - base);
+    times.truncate(IndexField.TIMESTAMP_OFFSET, endOffset - 1 - base);
+  }
+
+  void forBoth(Consumer<IndexFile> action) {
+    action.accept(offsets);
+    action.accept(times);
   }
 }

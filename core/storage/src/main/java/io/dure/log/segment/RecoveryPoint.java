@@ -49,12 +49,24 @@ public record RecoveryPoint(
    *
    * @param aborted the checksum of its aborted transaction index up to the recovery point
    * @param version the number of times it has been compacted
+   * @param largest the largest timestamp of a closed segment, if it is known and may be stored
    */
-  public record Extent(long base, int sizeBytes, AbortedIndex.Checksum aborted, int version) {
+  public record Extent(
+      long base,
+      int sizeBytes,
+      AbortedIndex.Checksum aborted,
+      int version,
+      Optional<TimedOffset> largest) {
     public Extent(long base, int sizeBytes) {
-      this(base, sizeBytes, AbortedIndex.Checksum.NONE, 0);
+      this(base, sizeBytes, AbortedIndex.Checksum.NONE, 0, Optional.empty());
+    }
+
+    public Extent withLargest(Optional<TimedOffset> known) {
+      return new Extent(base, sizeBytes, aborted, version, known);
     }
   }
+
+  private static final String UNKNOWN = "?";
 
   public RecoveryPoint {
     segments = List.copyOf(segments);
@@ -63,6 +75,16 @@ public record RecoveryPoint(
   /** Returns the segment that contains the recovery point. */
   public Extent last() {
     return segments.getLast();
+  }
+
+  /** Returns the segments before the last one. */
+  public List<Extent> closed() {
+    return segments.subList(0, segments.size() - 1);
+  }
+
+  /** Returns whether this recovery point has the format of {@code dure.version} 3. */
+  public boolean hasClosedTimestamps() {
+    return closed().stream().anyMatch(it -> it.largest().isPresent());
   }
 
   public long end() {
@@ -228,11 +250,16 @@ public record RecoveryPoint(
         .forEach(e -> text.append(' ').append(e.epoch()).append('@').append(e.start()));
     text.append("\nsegments:");
     segments.forEach(s -> append(text, s));
+    if (hasClosedTimestamps()) {
+      text.append("\nclosed-timestamps:");
+      closed()
+          .forEach(
+              s -> text.append(' ').append(s.largest().map(RecoveryPoint::format).orElse(UNKNOWN)));
+    }
     text.append("\nindex: ").append(indexEntries);
     text.append("\ntimeindex: ").append(timeEntries);
     text.append("\nfirst-timestamp: ").append(firstTimestamp);
-    text.append("\nlargest-timestamp: ").append(largest.timestampMs());
-    text.append('@').append(largest.offset());
+    text.append("\nlargest-timestamp: ").append(format(largest));
     text.append("\nproducers: ").append(producers).append('\n');
     long crc = crcOf(text);
     text.append("crc: ").append(crc).append('\n');
@@ -267,21 +294,18 @@ public record RecoveryPoint(
           new EpochHistory.Entry(
               Integer.parseInt(word.substring(0, at)), Long.parseLong(word.substring(at + 1))));
     }
-    String largest = fields.getOrDefault("largest-timestamp", "-1@-1");
-    int at = largest.indexOf('@');
+
     var point =
         new RecoveryPoint(
             number(fields, "sequence"),
             new EpochHistory(epochs, number(fields, "start"), number(fields, "end")),
             number(fields, fields.containsKey("visible-start") ? "visible-start" : "start"),
             number(fields, "cleaned"),
-            words(fields, "segments").stream().map(RecoveryPoint::extent).toList(),
+            extents(words(fields, "segments"), words(fields, "closed-timestamps")),
             (int) number(fields, "index"),
             (int) number(fields, "timeindex"),
             number(fields, "first-timestamp"),
-            new TimedOffset(
-                Long.parseLong(largest.substring(at + 1)),
-                Long.parseLong(largest.substring(0, at))),
+            timedOffset(fields.getOrDefault("largest-timestamp", "-1@-1")),
             (int) number(fields, "producers"),
             number(fields, "purged"));
     return Optional.of(
@@ -301,6 +325,28 @@ public record RecoveryPoint(
     }
   }
 
+  private static String format(TimedOffset largest) {
+    return largest.timestampMs() + "@" + largest.offset();
+  }
+
+  private static TimedOffset timedOffset(String word) {
+    int at = word.indexOf('@');
+    return new TimedOffset(
+        Long.parseLong(word.substring(at + 1)), Long.parseLong(word.substring(0, at)));
+  }
+
+  private static List<Extent> extents(List<String> segments, List<String> timestamps) {
+    List<Extent> all = new ArrayList<>(segments.size());
+    for (int i = 0; i < segments.size(); i++) {
+      boolean isKnown = i < timestamps.size() && !timestamps.get(i).equals(UNKNOWN);
+      all.add(
+          extent(segments.get(i))
+              .withLargest(
+                  isKnown ? Optional.of(timedOffset(timestamps.get(i))) : Optional.empty()));
+    }
+    return all;
+  }
+
   private static Extent extent(String text) {
     int tilde = text.indexOf('~');
     String word = tilde < 0 ? text : text.substring(0, tilde);
@@ -310,7 +356,8 @@ public record RecoveryPoint(
         parts.length < 4
             ? AbortedIndex.Checksum.NONE
             : new AbortedIndex.Checksum(Integer.parseInt(parts[2]), Integer.parseInt(parts[3]));
-    return new Extent(Long.parseLong(parts[0]), Integer.parseInt(parts[1]), aborted, version);
+    return new Extent(
+        Long.parseLong(parts[0]), Integer.parseInt(parts[1]), aborted, version, Optional.empty());
   }
 
   private static long number(Map<String, String> fields, String key) {

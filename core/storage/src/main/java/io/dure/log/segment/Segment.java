@@ -4,8 +4,12 @@ import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.EpochHistory;
+import io.dure.log.index.IndexFile;
+import io.dure.log.index.IndexKind;
+import io.dure.log.index.LogFiles;
 import io.dure.log.settings.LogSettings;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -21,19 +25,10 @@ import java.util.stream.Stream;
 public final class Segment {
   public static final TimedOffset NO_TIME = new TimedOffset(-1, -1);
 
-  private static final int NAME_DIGITS = 20;
   private static final String LOG = ".log";
 
   private static final ByteBuffer ZEROS =
       ByteBuffer.allocateDirect(LogSettings.MAX_CHUNK_BYTES).asReadOnlyBuffer();
-
-  /** The source of the in-memory indexes. */
-  private enum IndexOrigin {
-    BATCHES,
-    FILES,
-    /** The indexes may not match the batches and are rebuilt on next use. */
-    STALE
-  }
 
   private final LogFiles files;
   private final long base;
@@ -43,56 +38,54 @@ public final class Segment {
   private Optional<DirectTail> tail = Optional.empty();
 
   private boolean used;
-  private int version;
+  private final int version;
   private int sizeBytes;
   private long allocatedBytes;
   private int chunkBytes = LogSettings.MIN_CHUNK_BYTES;
-  private Optional<Indexes> indexes = Optional.empty();
-  private IndexFiles.Trust trust;
-  private IndexOrigin indexOrigin = IndexOrigin.BATCHES;
   private int lastIndexedAt;
-  private long firstTimestamp = -1;
-  private TimedOffset largest = NO_TIME;
+  private int changes;
+  private boolean isClosed;
 
-  /** False for a segment that was closed before the start, until its batches have been read. */
-  private boolean isLargestKnown = true;
+  /** The suffix of the index files while a compaction writes them. */
+  private String staging = "";
 
-  private AbortedIndex.Checksum abortedSum = AbortedIndex.Checksum.NONE;
+  private final SegmentIndexes indexes;
+  private final SegmentSummary summary;
+
+  private AbortedIndex.Checksum abortedSum;
   private Optional<AbortedIndex> aborted = Optional.empty();
   private final ReadCheck readCheck;
 
-  private Segment(LogFiles files, long base, int sizeBytes, IndexFiles.Trust trust) {
+  private Segment(LogFiles files, RecoveryPoint.Extent extent, long firstMs, boolean isClosed) {
     this.files = files;
-    this.base = base;
-    this.sizeBytes = sizeBytes;
+    this.base = extent.base();
+    this.version = extent.version();
+    this.sizeBytes = extent.sizeBytes();
     this.allocatedBytes = sizeBytes;
-    this.trust = trust;
+    this.lastIndexedAt = sizeBytes;
+    this.isClosed = isClosed;
+    this.abortedSum = extent.aborted();
     this.readCheck = new ReadCheck(sizeBytes);
+    this.indexes = new SegmentIndexes(this, !isClosed);
+    this.summary =
+        new SegmentSummary(this, firstMs, sizeBytes == 0 ? Optional.of(NO_TIME) : extent.largest());
   }
 
   /** Creates a closed segment from its entry in a recovery point. */
   public static Segment closed(LogFiles files, RecoveryPoint.Extent extent) {
-    var segment = new Segment(files, extent.base(), extent.sizeBytes(), IndexFiles.Trust.ALL);
-    segment.abortedSum = extent.aborted();
-    segment.version = extent.version();
-    segment.isLargestKnown = false;
-    return segment;
+    return new Segment(files, extent, -1, true);
   }
 
-  /** Creates the segment that contains the recovery point, sized up to the recovery point. */
-  public static Segment at(LogFiles files, RecoveryPoint recoveryPoint) {
-    var segment =
-        new Segment(
-            files,
-            recoveryPoint.last().base(),
-            recoveryPoint.last().sizeBytes(),
-            IndexFiles.Trust.exactly(recoveryPoint.indexEntries(), recoveryPoint.timeEntries()));
-    segment.firstTimestamp = recoveryPoint.firstTimestamp();
-    segment.largest = recoveryPoint.largest();
-    segment.lastIndexedAt = segment.sizeBytes;
-    segment.abortedSum = recoveryPoint.last().aborted();
-    segment.version = recoveryPoint.last().version();
-    return segment;
+  /**
+   * Creates the segment that contains the recovery point, sized up to the recovery point. The
+   * caller must {@linkplain SegmentIndexes#recover recover its indexes}.
+   */
+  public static Segment at(LogFiles files, RecoveryPoint point) {
+    return new Segment(
+        files,
+        point.last().withLargest(Optional.of(point.largest())),
+        point.firstTimestamp(),
+        false);
   }
 
   /**
@@ -100,12 +93,23 @@ public final class Segment {
    * #swapIn}.
    */
   public Segment successor(int version) {
-    var segment = new Segment(files, base, 0, IndexFiles.Trust.EMPTY);
-    segment.version = version;
-    // The index files on disk belong to the segment that this one will replace.
-    segment.indexes = Optional.of(Indexes.empty(base));
-    segment.aborted = Optional.of(AbortedIndex.of(List.of()));
+    var segment =
+        new Segment(
+            files,
+            new RecoveryPoint.Extent(
+                base, 0, AbortedIndex.Checksum.NONE, version, Optional.empty()),
+            -1,
+            false);
+    segment.staging = "." + version + LogFiles.STAGED;
+    segment.indexes.stage(segment.staging);
     return segment;
+  }
+
+  /** Deletes the index files of a {@link #successor} that will not be installed. */
+  public void discardStaged() {
+    if (!staging.isEmpty()) {
+      openIndexes().forEach(IndexFile::discard);
+    }
   }
 
   /**
@@ -113,34 +117,35 @@ public final class Segment {
    * that they are never mistaken for the new segment's.
    */
   public void swapIn(String from) {
-    indexFiles().paths().forEach(files.remover()::remove);
+    indexPaths().forEach(files.remover()::remove);
     files.disk().flushDirectory(files.directory());
     // The rename would free the blocks of a file that is not open.
-    Optional<DiskFile> replaced = files.disk().openExisting(path(LOG));
+    Optional<DiskFile> replaced = files.disk().openExisting(path());
     try {
-      files.disk().rename(from, path(LOG));
+      files.disk().rename(from, path());
     } finally {
       replaced.ifPresent(files.remover()::close);
     }
+    openIndexes().forEach(IndexFile::install);
+    staging = "";
     allocatedBytes = sizeBytes;
   }
 
   public static Segment empty(LogFiles files, long base) {
-    return new Segment(files, base, 0, IndexFiles.Trust.EMPTY);
+    return new Segment(files, new RecoveryPoint.Extent(base, 0), -1, false);
   }
 
   public static String name(long base) {
-    return name(base, LOG);
-  }
-
-  private static String name(long base, String suffix) {
-    String digits = Long.toString(base);
-    return "0".repeat(NAME_DIGITS - digits.length()) + digits + suffix;
+    return LogFiles.nameOf(base, LOG);
   }
 
   public RecoveryPoint.Extent extent() {
     return new RecoveryPoint.Extent(
-        base, sizeBytes, aborted.map(AbortedIndex::sum).orElse(abortedSum), version);
+        base,
+        sizeBytes,
+        aborted.map(AbortedIndex::sum).orElse(abortedSum),
+        version,
+        summary.knownLargest());
   }
 
   public long base() {
@@ -156,32 +161,40 @@ public final class Segment {
     return version;
   }
 
-  public long firstTimestamp() {
-    return firstTimestamp;
+  public SegmentIndexes indexes() {
+    return indexes;
   }
 
-  /** Like {@link #firstTimestamp}, but reads the timestamp from the file if it is not known yet. */
-  public long loadFirstTimestamp() {
-    if (firstTimestamp < 0 && sizeBytes > 0) {
-      BatchCursor cursor = cursorAt(0, base);
-      while (firstTimestamp < 0 && cursor.next()) {
-        firstTimestamp = cursor.maxTimestamp();
-      }
-    }
-    return firstTimestamp;
+  public SegmentSummary summary() {
+    return summary;
   }
 
-  public int offsetEntries() {
-    return indexes.map(i -> i.offsets().entries.count()).orElse(trust.offsetEntries());
+  LogFiles files() {
+    return files;
   }
 
-  public int timeEntries() {
-    return indexes.map(i -> i.times().entries.count()).orElse(trust.timeEntries());
+  /**
+   * Returns a number that changes when what another thread has read from the files may be outdated.
+   */
+  public int changes() {
+    return changes;
+  }
+
+  public void onChanged() {
+    changes++;
+  }
+
+  /** Opens the file for a reader on any thread, which must close it. */
+  public DiskFile openSeparately() {
+    return files
+        .disk()
+        .openExisting(path())
+        .orElseThrow(() -> DiskException.corrupt(path() + " is missing"));
   }
 
   public DiskFile file() {
     if (file.isEmpty()) {
-      file = Optional.of(files.disk().open(path(LOG)));
+      file = Optional.of(files.disk().open(path()));
     }
     used = true;
     return tail.isPresent() ? tail.get() : file.get();
@@ -216,9 +229,10 @@ public final class Segment {
     }
     int at = bytes.position();
     while (at < bytes.limit()) {
-      noteBatch(bytes, at, settings);
+      index(bytes, at, settings);
       at += (int) BatchFormat.sizeBytes(bytes, at);
     }
+    writeIndexesIfDue(settings);
   }
 
   /** Makes appends bypass the page cache, unless the source has no memory for them. */
@@ -261,19 +275,22 @@ public final class Segment {
 
   /** Adds a batch at the end of the segment to its size and indexes; also used by recovery. */
   public void noteBatch(ByteBuffer bytes, int at, LogSettings settings) {
+    index(bytes, at, settings);
+    writeIndexesIfDue(settings);
+  }
+
+  private void index(ByteBuffer bytes, int at, LogSettings settings) {
     long lastOffset = BatchFormat.endOffset(bytes, at) - 1;
-    long maxTimestamp = BatchFormat.maxTimestamp(bytes, at);
-    firstTimestamp = firstTimestamp < 0 ? maxTimestamp : firstTimestamp;
-    if (maxTimestamp > largest.timestampMs()) {
-      largest = new TimedOffset(lastOffset, maxTimestamp);
-    }
+    TimedOffset largest = summary.add(lastOffset, BatchFormat.maxTimestamp(bytes, at));
     if (sizeBytes - lastIndexedAt > settings.indexIntervalBytes()) {
-      indexes = Optional.of(Indexes.orEmpty(base, () -> indexes(settings)));
-      indexes.get().offsets().add(lastOffset, sizeBytes);
-      indexes.get().times().add(largest);
+      indexes.forAppend().add(lastOffset, sizeBytes, largest);
       lastIndexedAt = sizeBytes;
     }
     sizeBytes += (int) BatchFormat.sizeBytes(bytes, at);
+  }
+
+  private void writeIndexesIfDue(LogSettings settings) {
+    indexes.ifOpen().ifPresent(it -> it.writeIfDue(settings));
   }
 
   /** Records that the file is allocated up to {@code bytes} and has no data beyond that. */
@@ -285,14 +302,6 @@ public final class Segment {
   public void preallocate(LogSettings settings) {
     file().resize(settings.segmentBytes());
     allocatedBytes = settings.segmentBytes();
-  }
-
-  /** Returns whether another entry would exceed the maximum index size. */
-  public boolean isIndexFull(LogSettings settings) {
-    int offsets = offsetEntries();
-    int times = timeEntries();
-    return (offsets > 0 && (offsets + 1L) * OffsetIndex.ENTRY_BYTES > settings.indexBytes())
-        || (times > 0 && (times + 1L) * TimeIndex.ENTRY_BYTES > settings.indexBytes());
   }
 
   /** See {@link ReadCheck#verify}. */
@@ -314,22 +323,31 @@ public final class Segment {
     chunkBytes = LogSettings.MIN_CHUNK_BYTES;
   }
 
-  /**
-   * Returns the transactions aborted in this segment, or empty if the index file does not match its
-   * checksum and must be rebuilt from the batches.
-   */
-  public Optional<AbortedIndex> aborted() {
-    if (aborted.isEmpty() && abortedSum.count() == 0) {
-      // Ignore what an earlier process may have left in the file.
-      aborted = Optional.of(AbortedIndex.of(List.of()));
-    } else if (aborted.isEmpty()) {
-      aborted = indexFiles().loadAborted(abortedSum);
+  /** Returns the transactions whose abort marker is in this segment. Reads nothing. */
+  public AbortedIndex aborted() {
+    if (aborted.isEmpty()) {
+      aborted = Optional.of(new AbortedIndex(files, base, staging, abortedSum));
     }
-    return aborted;
+    return aborted.get();
   }
 
-  public void aborted(AbortedIndex found) {
-    aborted = Optional.of(found);
+  /** Installs a {@linkplain AbortedIndex#staged staged} index. */
+  public void replaceAborted(AbortedIndex rebuilt) {
+    rebuilt.file().install();
+    rebuilt.file().writeIfDue(0);
+    aborted().file().release();
+    aborted = Optional.of(rebuilt);
+    onChanged();
+  }
+
+  /**
+   * Drops the transactions whose marker is at or past {@code end}. {@link #truncateFile} shortens
+   * the file.
+   */
+  public void truncateAborted(long end) {
+    abortedSum = aborted().sumBelow(end);
+    aborted().file().release();
+    aborted = Optional.of(new AbortedIndex(files, base, staging, abortedSum));
   }
 
   /** Returns false if no transaction was aborted in this segment. */
@@ -343,16 +361,18 @@ public final class Segment {
    */
   public void truncateIndexes(long offset, int position, LogSettings settings) {
     endDirect();
-    Indexes both = indexes(settings);
-    both.offsets().truncate(offset);
-    both.times().truncate(offset);
-    aborted.ifPresent(a -> a.truncateTo(offset));
+    Indexes both =
+        files.readWithIndexRetry(() -> {
+          Indexes all = indexes.forRead(settings);
+          all.truncate(offset);
+          return all;
+        });
+    onChanged();
+    isClosed = false;
     sizeBytes = position;
     readCheck.truncateTo(position);
-    firstTimestamp = position == 0 ? -1 : firstTimestamp;
-    largest = largestBelow(offset, settings);
-    isLargestKnown = true;
-    lastIndexedAt = indexes(settings).offsets().lastPosition();
+    lastIndexedAt = both.lastPosition();
+    summary.truncate(offset, settings);
   }
 
   /** Truncates the files to the remaining size. Durable on return. */
@@ -366,38 +386,25 @@ public final class Segment {
     allocatedBytes = sizeBytes;
   }
 
-  private TimedOffset largestBelow(long endOffset, LogSettings settings) {
-    return IndexVerification.readWithIndexRetry(
-        List.of(this), () -> indexes(settings).largestBelow(endOffset, file(), sizeBytes));
-  }
-
-  /**
-   * Returns the largest timestamp among batches that end at or before {@code endOffset}, with the
-   * last offset of the first batch that has it. The timestamp is -1 if there is no such batch.
-   */
-  public TimedOffset largest(long endOffset, long segmentEnd, LogSettings settings) {
-    if (endOffset < segmentEnd) {
-      return largestBelow(endOffset, settings);
-    }
-    if (!isLargestKnown && sizeBytes > 0) {
-      largest = largestBelow(segmentEnd, settings);
-      isLargestKnown = true;
-    }
-    return largest;
-  }
-
   /** Returns the position from which to scan for the batch that contains {@code offset}. */
   public int positionBefore(long offset, LogSettings settings) {
     return sizeBytes <= settings.indexIntervalBytes()
         ? 0
-        : indexes(settings).offsets().positionBefore(offset);
+        : indexes.forRead(settings).search().positionBefore(offset);
   }
 
   /** Returns the range that a read from {@code offset} covers, unless all of it is in memory. */
   public Optional<UncachedRange> uncached(long offset, int maxBytes, LogSettings settings) {
     int from = offset <= base ? 0 : positionBefore(offset, settings);
-    int count = (int) Math.min(sizeBytes - from, (long) maxBytes + settings.indexIntervalBytes());
-    return file().isCached(from, count)
+    long end =
+        sizeBytes <= (long) from + maxBytes + BatchCursor.MAX_READ_BYTES
+            ? sizeBytes
+            : indexes
+                .forRead(settings)
+                .search()
+                .endOfRead(offset, maxBytes, settings.indexIntervalBytes());
+    int count = (int) Math.min(sizeBytes - from, end + BatchCursor.MAX_READ_BYTES - from);
+    return count <= 0 || file().isCached(from, count)
         ? Optional.empty()
         : Optional.of(new UncachedRange(file(), from, count));
   }
@@ -406,7 +413,7 @@ public final class Segment {
   public BatchCursor cursorBefore(long offset, LogSettings settings) {
     return offset <= base || sizeBytes <= settings.indexIntervalBytes()
         ? cursorAt(0, base)
-        : indexes(settings).offsets().cursorBefore(offset, file(), sizeBytes);
+        : indexes.forRead(settings).search().cursorBefore(offset, file(), sizeBytes);
   }
 
   /**
@@ -416,71 +423,16 @@ public final class Segment {
     return new BatchCursor(file(), position, sizeBytes, baseOffset);
   }
 
-  /**
-   * Returns an offset such that no earlier batch has a timestamp at or after {@code timestampMs}.
-   */
-  public long offsetBefore(long timestampMs, LogSettings settings) {
-    return indexes(settings).times().offsetBefore(timestampMs);
-  }
-
-  /**
-   * Loads or rebuilds the indexes.
-   *
-   * @throws DiskException if corruption prevents both
-   */
-  public void loadIndexes(LogSettings settings) {
-    indexes(settings);
-  }
-
-  private Indexes indexes(LogSettings settings) {
-    if (indexes.isEmpty()) {
-      Optional<Indexes> loaded = indexFiles().load(base, sizeBytes, trust, settings);
-      indexOrigin = loaded.isPresent() ? IndexOrigin.FILES : IndexOrigin.BATCHES;
-      indexes = loaded.or(() -> Optional.of(Indexes.rebuilt(base, file(), sizeBytes, settings)));
-    } else if (indexOrigin == IndexOrigin.STALE) {
-      rebuildIndexes(settings);
-    }
-    return indexes.orElseThrow();
-  }
-
-  /**
-   * Rebuilds the indexes. If the batches are corrupt, the current indexes are kept so that the rest
-   * of the segment stays usable. An incorrect entry is harmless, because each entry is checked
-   * against its batch when it is used.
-   */
-  private void rebuildIndexes(LogSettings settings) {
-    try {
-      indexes = Optional.of(Indexes.rebuilt(base, file(), sizeBytes, settings));
-      indexOrigin = IndexOrigin.BATCHES;
-    } catch (DiskException e) {
-      if (!e.isCorrupt()) {
-        throw e;
-      }
-      indexOrigin = IndexOrigin.FILES;
-    }
-  }
-
-  /**
-   * Marks indexes that were loaded from files to be rebuilt on next use. Returns whether there were
-   * any.
-   */
-  boolean invalidateLoadedIndexes() {
-    boolean doubtful = indexes.isPresent() && indexOrigin == IndexOrigin.FILES;
-    if (doubtful) {
-      markIndexesStale();
-    }
-    return doubtful;
-  }
-
-  /** Marks the in-memory indexes to be rebuilt on next use. */
-  public void markIndexesStale() {
-    indexOrigin = IndexOrigin.STALE;
-  }
-
   /** Updates the index files without flushing. */
   public void writeIndexes() {
-    indexes.ifPresent(both -> indexFiles().write(both));
-    aborted.ifPresent(index -> indexFiles().write(index));
+    openIndexes().forEach(IndexFile::write);
+  }
+
+  private List<IndexFile> openIndexes() {
+    List<IndexFile> open = new ArrayList<>(3);
+    indexes.ifOpen().ifPresent(it -> it.forBoth(open::add));
+    aborted.ifPresent(it -> open.add(it.file()));
+    return open;
   }
 
   /**
@@ -489,7 +441,7 @@ public final class Segment {
    */
   public void finish(LogSettings settings) {
     if (sizeBytes > 0) {
-      indexes(settings).times().add(largest(Long.MAX_VALUE, Long.MAX_VALUE, settings));
+      indexes.forAppend().addTime(summary.largest(settings));
     }
     writeIndexes();
     trim();
@@ -497,26 +449,28 @@ public final class Segment {
 
   /** Opens the files that must be flushed for the indexes to be durable. */
   public List<DiskFile> openIndexFiles() {
-    return indexFiles().open();
+    return indexPaths().filter(files.disk()::exists).map(files.disk()::open).toList();
   }
 
-  /** Frees the memory of the indexes; they are loaded again when needed. */
-  public void unloadIndexes() {
-    writeIndexes();
-    indexes.ifPresent(both ->
-        trust =
-            IndexFiles.Trust.exactly(both.offsets().entries.count(), both.times().entries.count()));
-    aborted.ifPresent(index -> abortedSum = index.sum());
-    indexes = Optional.empty();
-    aborted = Optional.empty();
+  /** Records that a {@linkplain #finish finished} segment has a successor in the log. */
+  public void onClosed() {
+    isClosed = true;
+    releaseIndexesIfUnused();
   }
 
-  public boolean hasLoadedIndexes() {
-    return indexes.isPresent();
+  /** Frees the memory of the indexes if the segment is closed, and no reader has its file open. */
+  public void releaseIndexesIfUnused() {
+    if (isClosed && file.isEmpty() && openIndexes().stream().allMatch(it -> it.unwritten() == 0)) {
+      indexes.release();
+      abortedSum = extent().aborted();
+      aborted.ifPresent(it -> it.file().release());
+      aborted = aborted.filter(AbortedIndex::isStale);
+    }
   }
 
   /** Deletes the files. An open file stays readable until it is closed. */
   public void delete() {
+    onChanged();
     endDirect();
     paths().forEach(files.remover()::remove);
   }
@@ -526,7 +480,7 @@ public final class Segment {
    * Callable from any thread.
    */
   public Stream<String> paths() {
-    return Stream.concat(indexFiles().paths(), Stream.of(path(LOG)));
+    return Stream.concat(indexPaths(), Stream.of(path()));
   }
 
   /** Releases the open file, if any. The caller must close it. */
@@ -537,12 +491,11 @@ public final class Segment {
     return open;
   }
 
-  /** Created on demand, because a broker may have thousands of idle segments. */
-  private IndexFiles indexFiles() {
-    return new IndexFiles(files.disk(), path(""));
+  private Stream<String> indexPaths() {
+    return Stream.of(IndexKind.values()).map(kind -> files.pathOf(base, kind.suffix));
   }
 
-  private String path(String suffix) {
-    return files.directory() + "/" + name(base, suffix);
+  public String path() {
+    return files.pathOf(base, LOG);
   }
 }

@@ -21,6 +21,8 @@ import io.dure.base.Check;
  * @param acknowledgesUnflushed whether a replica acknowledges records before flushing them
  * @param recordsEpochs whether the log may create its epoch file, which was added in storage
  *     version 1
+ * @param recordsTimestamps whether recovery points may have the largest timestamps of closed
+ *     segments, which were added in {@code dure.version} 3
  * @param retention the retention limits
  * @param compactionSettings the compaction settings
  */
@@ -37,6 +39,7 @@ public record LogSettings(
     boolean preallocate,
     boolean acknowledgesUnflushed,
     boolean recordsEpochs,
+    boolean recordsTimestamps,
     Retention retention,
     CompactionSettings compactionSettings) {
   /** The initial size of a preallocated chunk of zeros. It doubles while a log keeps growing. */
@@ -58,6 +61,7 @@ public record LogSettings(
           false,
           false,
           false,
+          false,
           Retention.FOREVER,
           CompactionSettings.OFF);
 
@@ -73,7 +77,7 @@ public record LogSettings(
   }
 
   /** Returns these settings with the file formats of a storage version. */
-  public LogSettings withRecordsEpochs(boolean on) {
+  public LogSettings withFormats(boolean epochs, boolean timestamps) {
     return new LogSettings(
         segmentBytes,
         segmentMs,
@@ -86,7 +90,8 @@ public record LogSettings(
         appendTime,
         preallocate,
         acknowledgesUnflushed,
-        on,
+        epochs,
+        timestamps,
         retention,
         compactionSettings);
   }

@@ -154,11 +154,11 @@ class ChangedHeaderTest {
         unlessCorrupt(() -> log.readSpan(base, maxBytes, END))
             .ifPresent(span -> assertThat(rest).as(change).startsWith(LogFixture.bytes(span)));
       }
-      unlessCorrupt(() -> log.firstAtOrAfter(base + 1, END))
+      unlessCorrupt(() -> log.lookup(END).firstAtOrAfter(base + 1))
           .ifPresent(
               found -> assertThat(found).as(change).contains(new TimedOffset(base + 1, base + 1)));
     }
-    unlessCorrupt(() -> log.maxTimestamp(END))
+    unlessCorrupt(() -> log.lookup(END).largest())
         .ifPresent(
             found -> assertThat(found).as(change).contains(new TimedOffset(END - 1, END - 1)));
   }

@@ -146,17 +146,17 @@ class PartitionLogTest {
     }
 
     for (int i = 0; i < 100; i++) {
-      assertThat(log.firstAtOrAfter(1_000 + 10 * i, 200))
+      assertThat(log.lookup(200).firstAtOrAfter(1_000 + 10 * i))
           .contains(new TimedOffset(2 * i, 1_000 + 10 * i));
-      assertThat(log.firstAtOrAfter(1_001 + 10 * i, 200))
+      assertThat(log.lookup(200).firstAtOrAfter(1_001 + 10 * i))
           .contains(new TimedOffset(2 * i + 1, 1_005 + 10 * i));
     }
-    assertThat(log.firstAtOrAfter(0, 200)).contains(new TimedOffset(0, 1_000));
-    assertThat(log.firstAtOrAfter(1_996, 200)).isEmpty();
-    assertThat(log.firstAtOrAfter(1_500, 100)).isEmpty();
-    assertThat(log.maxTimestamp(200)).contains(new TimedOffset(199, 1_995));
-    assertThat(log.maxTimestamp(100)).contains(new TimedOffset(99, 1_495));
-    assertThat(log.maxTimestamp(0)).isEmpty();
+    assertThat(log.lookup(200).firstAtOrAfter(0)).contains(new TimedOffset(0, 1_000));
+    assertThat(log.lookup(200).firstAtOrAfter(1_996)).isEmpty();
+    assertThat(log.lookup(100).firstAtOrAfter(1_500)).isEmpty();
+    assertThat(log.lookup(200).largest()).contains(new TimedOffset(199, 1_995));
+    assertThat(log.lookup(100).largest()).contains(new TimedOffset(99, 1_495));
+    assertThat(log.lookup(0).largest()).isEmpty();
   }
 
   @Test
@@ -228,7 +228,7 @@ class PartitionLogTest {
 
     for (int i = 0; i < 100; i++) {
       assertThat(log.read(i, 1, 100).from()).isEqualTo(i);
-      assertThat(log.firstAtOrAfter(i, 100)).contains(new TimedOffset(i, i));
+      assertThat(log.lookup(100).firstAtOrAfter(i)).contains(new TimedOffset(i, i));
     }
   }
 

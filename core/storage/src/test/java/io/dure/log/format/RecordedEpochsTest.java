@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.DiskFile;
 import io.dure.base.Modified;
 import io.dure.log.PartitionLog;
-import io.dure.log.segment.LogFiles;
+import io.dure.log.index.LogFiles;
 import io.dure.log.settings.LogSettings;
 import io.dure.sim.Seeds;
 import io.dure.sim.SimDisk;

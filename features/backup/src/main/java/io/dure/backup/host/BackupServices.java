@@ -22,6 +22,7 @@ import io.dure.broker.request.InternalTopics;
 import io.dure.config.BackupKeys;
 import io.dure.config.Setting;
 import io.dure.config.TopicKeys;
+import io.dure.log.files.LoadNeeded;
 import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.FeatureLevel;
@@ -53,6 +54,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -147,6 +149,8 @@ public record BackupServices(
       return failure(e);
     } catch (DiskException e) {
       return failure(retriable("Cannot read the log: " + e.getMessage() + "."));
+    } catch (LoadNeeded e) {
+      throw e; // see onLog
     } catch (RuntimeException e) {
       LOG.error("a task of the backup failed unexpectedly", e);
       return failure(retriable("Unexpected failure: " + e + ". See the broker's log."));
@@ -179,11 +183,33 @@ public record BackupServices(
     return results;
   }
 
-  /** Like {@link #onLogs} for one partition, but fails unless this node leads it. */
+  /**
+   * Applies a function to a partition that this broker leads, on its event loop. If the function
+   * reads something that is only on the device, it is repeated after that has been loaded.
+   */
   public <T> Async<T> onLog(PartitionId id, Function<BackupLog, T> function) {
-    return onLoop(
-        partitions.loopOf(id),
-        () -> function.apply(partitions.backupLog(id).orElseThrow(() -> moved(id))));
+    return (done, failed) ->
+        partitions
+            .loopOf(id)
+            .execute(() ->
+                applyToLog(id, function, result -> home.execute(() -> result.run(done, failed))));
+  }
+
+  private <T> void applyToLog(
+      PartitionId id, Function<BackupLog, T> function, Consumer<Async<T>> then) {
+    partitions
+        .backupLog(id)
+        .ifPresentOrElse(
+            log ->
+                log.attempt(
+                        () -> attempt(() -> function.apply(log)),
+                        () -> applyToLog(id, function, then))
+                    .ifPresent(then),
+            () ->
+                then.accept(
+                    attempt(() -> {
+                      throw moved(id);
+                    })));
   }
 
   public <T> Async<T> onLoop(Loop loop, Supplier<T> task) {

@@ -13,7 +13,7 @@ import io.dure.config.StorageKeys;
 import io.dure.controller.api.Command;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchBuilder;
-import io.dure.log.segment.LogFiles;
+import io.dure.log.index.LogFiles;
 import io.dure.log.settings.LogSettings;
 import io.dure.metadata.ClusterImage;
 import io.dure.runtime.loop.Async;

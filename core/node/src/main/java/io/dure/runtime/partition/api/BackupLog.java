@@ -5,7 +5,9 @@ import io.dure.log.segment.AbortedTxn;
 import io.dure.log.settings.Retention;
 import io.dure.metadata.backup.RemoteRange;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A partition that this node leads in an open epoch, as the backup reads it. Valid only within the
@@ -22,6 +24,12 @@ public interface BackupLog {
   long sizeBytes();
 
   boolean isCompacted();
+
+  /**
+   * Runs a step that does not wait for the device when it reads this log or its views. If it would
+   * have to, it ends with an empty result, and {@code retry} runs later.
+   */
+  <T> Optional<T> attempt(Supplier<T> step, Runnable retry);
 
   /** Returns the records as of now. */
   LogView view();

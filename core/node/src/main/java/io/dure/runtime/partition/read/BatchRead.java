@@ -9,6 +9,7 @@ import io.dure.runtime.partition.api.RemoteLogs;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** One read of committed batches from either tier. Used within one task of the event loop. */
 final class BatchRead {
@@ -28,22 +29,27 @@ final class BatchRead {
 
   /** Reads from the batch that contains the offset, whether or not it has records. */
   ReadOutcome.InLog asStored(long offset) {
-    boolean isOnDevice =
-        offset < end && !host.groupCommitLog().loads().isInMemory(offset, maxBytes, false);
-    return isOnDevice ? loading(offset) : outcome(offset, slice(offset));
+    return attempt(offset, () -> slice(offset));
   }
 
-  /**
-   * Reads the batches that {@link ConsumerBatches} selects, which may be in the next tier. The
-   * caller has waited for the device.
-   */
+  /** Reads the batches that {@link ConsumerBatches} selects, which may be in the next tier. */
   ReadOutcome.InLog forConsumer(long offset) {
-    return outcome(offset, ConsumerBatches.read(offset, end, this::slice));
+    return attempt(offset, () -> ConsumerBatches.read(offset, end, this::slice));
+  }
+
+  private ReadOutcome.InLog attempt(long offset, Supplier<Optional<LogSlice>> read) {
+    return host.groupCommitLog()
+        .loads()
+        .attempt(() -> outcome(offset, read.get()))
+        .orElseGet(() -> loading(lastOffset));
   }
 
   private Optional<LogSlice> slice(long offset) {
     lastOffset = offset;
     if (offset >= host.log().startOffset()) {
+      if (offset < end) {
+        host.groupCommitLog().loads().requireRecords(offset, maxBytes);
+      }
       return Optional.of(host.log().read(offset, maxBytes, end));
     }
     Optional<RemoteLogs.Batches> remote = TieredLog.of(host).read(offset, maxBytes);

@@ -10,6 +10,7 @@ import io.dure.metadata.backup.RemoteRange;
 import io.dure.runtime.partition.api.BackupLog;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -38,6 +39,15 @@ public record HostedBackupLog(ReplicaHost host) implements BackupLog {
   @Override
   public boolean isCompacted() {
     return host.log().settings().compactionSettings().enabled();
+  }
+
+  @Override
+  public <T> Optional<T> attempt(Supplier<T> step, Runnable retry) {
+    Optional<T> result = host.groupCommitLog().loads().attempt(true, step);
+    if (result.isEmpty()) {
+      host.groupCommitLog().loads().afterLoad(retry);
+    }
+    return result;
   }
 
   @Override
@@ -73,10 +83,16 @@ public record HostedBackupLog(ReplicaHost host) implements BackupLog {
         || !host.log().history().continues(new LogPosition(range.lastEpoch(), range.end()))) {
       return false;
     }
-    return change(() -> {
-      host.start().moveTo(range.end());
-      return true;
-    });
+    host.groupCommitLog().loads().requireRecords(range.end(), 1);
+    // The replica takes further steps, which must not end halfway.
+    return host.log()
+        .files()
+        .loader()
+        .waiting(() ->
+            change(() -> {
+              host.start().moveTo(range.end());
+              return true;
+            }));
   }
 
   private <T> T change(Supplier<T> step) {

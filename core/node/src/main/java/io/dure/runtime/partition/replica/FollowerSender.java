@@ -8,6 +8,7 @@ import io.dure.metadata.PartitionImage;
 import io.dure.replication.ReplicaEffect;
 import io.dure.replication.ReplicaEvent.Sent;
 import io.dure.replication.ReplicaMessage;
+import io.dure.runtime.host.DeviceLoads;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.ReplicationThrottle;
@@ -142,11 +143,17 @@ final class FollowerSender {
     if (allowed == 0) {
       return Optional.empty();
     }
-    if (!groupCommitLog.loads().isInMemory(from, allowed, true)) {
-      groupCommitLog.loads().afterLoad(retry);
-      return Optional.empty();
+    DeviceLoads loads = groupCommitLog.loads();
+    Optional<BatchSpan> old =
+        loads.attempt(
+            true,
+            () -> {
+              loads.requireRecords(from, allowed);
+              return groupCommitLog.log().readSpan(from, allowed, upTo);
+            });
+    if (old.isEmpty()) {
+      loads.afterLoad(retry);
     }
-    Optional<BatchSpan> old = groupCommitLog.readForPush(from, upTo, true, allowed);
     old.ifPresent(span -> window.onSent(id, span.end(), span.sizeBytes()));
     return old;
   }
@@ -158,10 +165,12 @@ final class FollowerSender {
    */
   void sendReset(NodeId to, ReplicaMessage.ResetLog resetLog) {
     if (resetLog.start() == startOffset() && context.sender().hasRoom(to, maxQueuedBytes())) {
-      message(
-          to,
-          new ReplicaMessage.ResetLog(
-              resetLog.epoch(), resetLog.start(), groupCommitLog.log().producersAtStart()));
+      groupCommitLog
+          .loads()
+          .attempt(true, groupCommitLog.log()::producersAtStart)
+          .ifPresent(producers ->
+              message(
+                  to, new ReplicaMessage.ResetLog(resetLog.epoch(), resetLog.start(), producers)));
     }
   }
 

@@ -3,6 +3,7 @@ package io.dure.runtime.partition.replica;
 import io.dure.base.Clock;
 import io.dure.base.NodeId;
 import io.dure.config.StorageKeys;
+import io.dure.log.PartitionLog;
 import io.dure.log.settings.Retention;
 import io.dure.metadata.backup.CopiedTopics;
 import io.dure.metadata.backup.RemoteRange;
@@ -115,20 +116,17 @@ public final class LogStartOffset {
         && groupCommitLog.log().settings().retention().isLimited();
   }
 
-  /**
-   * Deletes records that exceed the retention limits. Time-based retention applies only while the
-   * wall clock is plausible.
-   */
-  void onTick(long nowMs) {
+  /** Returns whether {@link #applyRetention} is due. */
+  boolean onTick(long nowMs) {
     // The ISR may have changed.
     completeDeletes();
     expire(nowMs);
     if (!partition.leads()) {
-      return;
+      return false;
     }
     resendToFollowers(nowMs);
     if (!partition.isOpened() || nowMs < nextCheckMs) {
-      return;
+      return false;
     }
     long intervalMs = context.settings().get(StorageKeys.RETENTION_CHECK_MS);
     if (nextCheckMs == Long.MIN_VALUE) {
@@ -136,17 +134,20 @@ public final class LogStartOffset {
       // time.
       nextCheckMs =
           nowMs + Math.floorMod((partition.image().id().hashCode() * 0x9E3779B9) >>> 1, intervalMs);
-      return;
+      return false;
     }
     nextCheckMs = Clock.after(nowMs, intervalMs);
-    applyRetention(0); // the progress of queues is not known here
+    return true;
   }
 
   /**
    * Deletes the expired records of a leader. From the offset {@code completed} on, they are spared
-   * within {@code share.retention.bytes}, unless the disk is nearly full.
+   * within {@code share.retention.bytes}, unless the disk is nearly full. Time-based retention
+   * applies only while the wall clock is plausible.
+   *
+   * @return false if the call is to be repeated after a load
    */
-  public void applyRetention(long completed) {
+  boolean applyRetention(long completed) {
     Retention retention = groupCommitLog.log().settings().retention();
     if (retention.isLimited() && !isReadOnly()) {
       long wallMs = context.clock().wallMs();
@@ -156,14 +157,18 @@ public final class LogStartOffset {
           context.clock().wallIsPlausible()
               && range.below(groupCommitLog.log().startOffset()).stream()
                   .allMatch(span -> retention.hasExpired(span.maxTimestampMs(), wallMs));
-      moveTo(
+      long unspared = context.diskSpace().isNearlyFull() ? Long.MAX_VALUE : completed;
+      long expiryMs = plausible ? wallMs : NOTHING_EXPIRED_MS;
+      PartitionLog log = groupCommitLog.log();
+      Optional<Long> start =
           groupCommitLog
-              .log()
-              .retentionStartOffset(
-                  partition.highWatermark(),
-                  context.diskSpace().isNearlyFull() ? Long.MAX_VALUE : completed,
-                  plausible ? wallMs : NOTHING_EXPIRED_MS));
+              .loads()
+              .attempt(
+                  () -> log.retentionStartOffset(partition.highWatermark(), unspared, expiryMs));
+      start.ifPresent(this::moveTo);
+      return start.isPresent();
     }
+    return true;
   }
 
   // ---- DeleteRecords ----
@@ -276,6 +281,14 @@ public final class LogStartOffset {
     onCommitted();
   }
 
+  /**
+   * Returns whether {@link #moveTo} can find the batch at an offset now, instead of after a load.
+   */
+  public boolean canMoveTo(long offset) {
+    return offset <= groupCommitLog.log().startOffset()
+        || groupCommitLog.loads().isInMemory(offset, 1, true);
+  }
+
   void onCommitted() {
     long to = Math.min(targetOffset, partition.highWatermark());
     if (to > groupCommitLog.log().startOffset()) {
@@ -286,6 +299,17 @@ public final class LogStartOffset {
   }
 
   public void onLogStartReceived(NodeId from, PeerMessage.LogStart message) {
+    if (!canMoveTo(message.start())) {
+      int epoch = partition.adoptedEpoch();
+      groupCommitLog
+          .loads()
+          .afterLoad(() -> {
+            if (!groupCommitLog.isClosing() && epoch == partition.adoptedEpoch()) {
+              onLogStartReceived(from, message);
+            }
+          });
+      return;
+    }
     moveTo(message.start());
     if (partition.leads()) {
       if (message.epoch() == partition.adoptedEpoch()) {

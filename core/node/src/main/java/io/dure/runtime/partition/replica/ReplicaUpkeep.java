@@ -36,7 +36,9 @@ public record ReplicaUpkeep(ReplicaHost host) {
       return;
     }
     try {
-      host.start().onTick(nowMs);
+      if (host.start().onTick(nowMs)) {
+        expire(0); // the progress of queues is not known here
+      }
       host.log().expireProducers();
       host.groupCommitLog().onTick(nowMs);
     } catch (DiskException e) {
@@ -61,9 +63,24 @@ public record ReplicaUpkeep(ReplicaHost host) {
   /** See {@link LogStartOffset#applyRetention}. */
   public void applyRetention(long completed) {
     try {
-      host.start().applyRetention(completed);
+      expire(completed);
     } catch (DiskException e) {
       host.diskFailed(e);
+    }
+  }
+
+  private void expire(long completed) {
+    if (!host.start().applyRetention(completed)) {
+      host.groupCommitLog().loads().afterLoad(new RetentionRetry(host, completed));
+    }
+  }
+
+  private record RetentionRetry(ReplicaHost host, long completed) implements Runnable {
+    @Override
+    public void run() {
+      if (!host.isClosed() && host.partition().leads() && host.partition().isOpened()) {
+        new ReplicaUpkeep(host).applyRetention(completed);
+      }
     }
   }
 

@@ -1,0 +1,123 @@
+package io.dure.log;
+
+import io.dure.log.files.Load;
+import io.dure.log.segment.AbortedIndex;
+import io.dure.log.segment.AbortedTxn;
+import io.dure.log.segment.Segment;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Collects the aborted transactions of a read. If entries are not in the cache, a load continues
+ * the search through that segment, and leaves it in the log for the repeated read. A search
+ * therefore ends even if it needs more pages than the cache holds.
+ */
+final class AbortedSearch {
+  private final long from;
+  private long end;
+  private final List<AbortedTxn> found = new ArrayList<>(0);
+
+  /** The segments that have been searched, each with its {@link Segment#changes}. */
+  private final Map<Segment, Integer> searched = new HashMap<>();
+
+  /** All markers below this offset have been examined. */
+  private long next;
+
+  private long lastStable = -1;
+
+  /** The lowest first offset of the examined transactions that begin after the read. */
+  private long firstOmitted = Long.MAX_VALUE;
+
+  private AbortedSearch(long from) {
+    this.from = from;
+    this.next = from;
+  }
+
+  /** See {@link LogState#abortedIn}. */
+  static List<AbortedTxn> run(LogState log, long from, long end) {
+    // A repeated read may end later, because more records have been committed.
+    AbortedSearch search =
+        log.abortedSearch
+            .filter(it -> it.from == from && end <= it.firstOmitted && it.isCurrent())
+            .orElseGet(() -> new AbortedSearch(from));
+    log.abortedSearch = Optional.empty();
+    search.end = end;
+    for (int i = log.indexOf(search.next);
+        i < log.segments.size() && search.lastStable < end;
+        i++) {
+      if (log.segments.get(i).mayHaveAborted() && search.next < log.endOf(i)) {
+        search.searchIn(log, i);
+      }
+    }
+    log.abortedSearch = Optional.empty();
+    search.found.removeIf(it -> it.firstOffset() >= end);
+    search.found.sort(Comparator.comparingLong(AbortedTxn::firstOffset));
+    return search.found;
+  }
+
+  private boolean isCurrent() {
+    return searched.entrySet().stream().allMatch(it -> it.getKey().changes() == it.getValue());
+  }
+
+  private void searchIn(LogState log, int i) {
+    Segment segment = log.segments.get(i);
+    AbortedIndex index = log.aborted(i);
+    searched.put(segment, segment.changes());
+    if (!index.scanCached(next, this::add)) {
+      log.files.loader().require(new Continuation(log, i, index));
+    }
+  }
+
+  /** Returns whether a transaction with a later marker may also be part of the read. */
+  private boolean add(AbortedTxn aborted) {
+    if (aborted.firstOffset() < end) {
+      found.add(aborted);
+    } else {
+      firstOmitted = Math.min(firstOmitted, aborted.firstOffset());
+    }
+    next = aborted.lastOffset() + 1;
+    lastStable = aborted.lastStable();
+    return lastStable < end;
+  }
+
+  /** Owns the search until it completes. The search of a failed load is not used again. */
+  private final class Continuation implements Load {
+    private final LogState log;
+    private final Object key;
+    private final long segmentEnd;
+    private final Supplier<Runnable> scan;
+    private Runnable cache = () -> {};
+
+    Continuation(LogState log, int i, AbortedIndex index) {
+      this.log = log;
+      this.key = List.of(index, from);
+      this.segmentEnd = log.endOf(i);
+      this.scan = index.scanLater(next, AbortedSearch.this::add);
+    }
+
+    @Override
+    public Object key() {
+      return key;
+    }
+
+    @Override
+    public boolean step() {
+      cache = scan.get();
+      return true;
+    }
+
+    @Override
+    public void complete() {
+      if (isCurrent()) {
+        cache.run();
+        next = lastStable < end ? segmentEnd : next;
+        log.abortedSearch = Optional.of(AbortedSearch.this);
+      }
+    }
+  }
+}

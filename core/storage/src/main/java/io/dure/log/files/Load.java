@@ -1,0 +1,25 @@
+package io.dure.log.files;
+
+/** Work on the device that a read of a log needs first, such as a search of an index file. */
+public interface Load {
+  /** Returns a value that is equal for loads with the same result. */
+  Object key();
+
+  /**
+   * Does a portion of the work, on any thread, and returns whether it is finished. The log may
+   * change in the meantime, so a step uses none of its mutable state.
+   *
+   * @throws io.dure.base.DiskException if the work fails, which the read reports
+   */
+  boolean step();
+
+  /** Gives the result to the log, unless it is outdated. Runs on the log's event loop. */
+  void complete();
+
+  /**
+   * Returns whether a step can take so long that it must not occupy a thread for clients' reads.
+   */
+  default boolean isLong() {
+    return false;
+  }
+}
