@@ -1,9 +1,11 @@
 package io.dure.log;
 
 import io.dure.base.Check;
+import io.dure.base.DiskException;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
+import io.dure.log.producer.ProducerTable;
 import io.dure.log.segment.DirectTail;
 import io.dure.log.segment.Segment;
 import io.dure.log.settings.LogSettings;
@@ -67,6 +69,7 @@ record LogAppender(
     }
     active.append(bytes, logState.settings());
     logState.history(extended);
+    boolean hadNoProducers = logState.producers().isEmpty();
     int at = bytes.position();
     while (at < bytes.limit()) {
       logState.producers().apply(bytes, at).ifPresent(it -> active.aborted().add(it));
@@ -74,6 +77,25 @@ record LogAppender(
     }
     logState.addRecent(span, active, position);
     points.appended();
+    if (hadNoProducers && !logState.producers().isEmpty()) {
+      snapshotNoProducers(span.from());
+    }
+  }
+
+  /** Spares a truncation of the first producer's batches the replay of all that precede them. */
+  private void snapshotNoProducers(long offset) {
+    boolean isLong =
+        logState.segments.size() > 1
+            || logState.active().sizeBytes() > logState.settings().checkpointBytes();
+    try {
+      if (isLong && !logState.snapshots().contains(offset)) {
+        logState.snapshots().writeAtBase(offset, new ProducerTable().encode());
+      }
+    } catch (DiskException e) {
+      if (!e.isTransient()) {
+        throw e;
+      }
+    }
   }
 
   private static EpochHistory extended(EpochHistory history, BatchSpan span) {

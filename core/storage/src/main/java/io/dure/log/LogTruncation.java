@@ -3,9 +3,12 @@ package io.dure.log;
 import io.dure.base.Check;
 import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
+import io.dure.log.format.BatchFormat;
 import io.dure.log.format.EpochHistory;
+import io.dure.log.producer.ProducerSnapshots;
 import io.dure.log.producer.ProducerTable;
 import io.dure.log.segment.AbortedIndex;
+import io.dure.log.segment.BatchCursor;
 import io.dure.log.segment.Segment;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -44,9 +47,11 @@ final class LogTruncation {
     int position = reads.boundaryAt(kept, end);
 
     logState.clearRecent();
-    logState
-        .producers()
-        .replaceWith(logState.readWithIndexRetry(() -> logState.replay().until(end)));
+    ProducerTable producers =
+        hadNoProducers(end, position)
+            ? new ProducerTable()
+            : logState.readWithIndexRetry(() -> logState.replay().until(end));
+    logState.producers().replaceWith(producers);
     if (last.mayHaveAborted()) {
       logState.readWithIndexRetry(() -> {
         AbortedIndex whole = logState.aborted(kept); // a rebuild may need the truncated batches
@@ -68,6 +73,38 @@ final class LogTruncation {
     }
     last.truncateFile();
     points.requestRecoveryPoint();
+  }
+
+  /**
+   * Returns whether the next known state after an offset has no producers, and no batch in between
+   * has one. A log without producers writes no snapshots, so a replay would begin far earlier.
+   */
+  private boolean hadNoProducers(long offset, int position) {
+    Optional<ProducerSnapshots.Snapshot> next = logState.snapshots().oldestFrom(offset);
+    if (!next.map(ProducerSnapshots.Snapshot::table).orElse(logState.producers()).isEmpty()) {
+      return false;
+    }
+    long known = next.map(ProducerSnapshots.Snapshot::end).orElse(logState.history().end());
+    try {
+      for (Segment segment :
+          logState.segments.subList(logState.indexOf(offset), logState.indexOf(known) + 1)) {
+        BatchCursor cursor =
+            segment.cursorAt(
+                segment.base() < offset ? position : 0, Math.max(offset, segment.base()));
+        while (cursor.next() && cursor.baseOffset() < known) {
+          if (BatchFormat.producerId(cursor.header(), cursor.headerAt())
+              != BatchFormat.NO_PRODUCER) {
+            return false;
+          }
+        }
+      }
+      return true;
+    } catch (DiskException e) {
+      if (!e.isCorrupt()) {
+        throw e;
+      }
+      return false;
+    }
   }
 
   /** See {@link PartitionLog#resetTo}. */
@@ -139,9 +176,8 @@ final class LogTruncation {
    * because the preceding segments will be deleted.
    */
   private void snapshotProducersAt(long base) {
-    boolean none = logState.producers().isEmpty() && logState.snapshots().isEmpty();
-    if (none) {
-      return;
+    if (!logState.snapshots().contains(base) && !logState.producers().remembersBefore(base)) {
+      return; // the log had no producers then, or none whose state still matters
     }
     // The snapshot was usually written when that segment was created, so only the copy is missing.
     Optional<DiskFile> copy = logState.snapshots().copyFirst(base);

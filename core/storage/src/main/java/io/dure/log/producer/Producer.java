@@ -105,6 +105,12 @@ final class Producer {
     }
   }
 
+  boolean remembersBefore(long offset) {
+    return batches.isEmpty()
+        ? lastMarkerOffset != NO_OFFSET && lastMarkerOffset < offset
+        : batches.getFirst().baseOffset() < offset;
+  }
+
   boolean inTransaction() {
     return txnFirstOffset != NO_OFFSET;
   }

@@ -57,7 +57,7 @@ public final class ProducerSnapshots {
   }
 
   /** A table and the offset (exclusive) that it covers. */
-  record Snapshot(long end, ProducerTable table) {}
+  public record Snapshot(long end, ProducerTable table) {}
 
   /**
    * Returns the latest snapshot whose offset is at most {@code end} and at least {@code minOffset}.
@@ -67,6 +67,11 @@ public final class ProducerSnapshots {
         .takeWhile(it -> it >= minOffset)
         .flatMap(it -> paths(it).flatMap(path -> read(it, path).stream()))
         .findFirst();
+  }
+
+  /** Returns the first snapshot at or after an offset, if it is intact. */
+  public Optional<Snapshot> oldestFrom(long offset) {
+    return Optional.ofNullable(ends().ceiling(offset)).flatMap(it -> newestUpTo(it, it));
   }
 
   private Optional<Snapshot> read(long end, String path) {
@@ -122,7 +127,9 @@ public final class ProducerSnapshots {
     ends().remove(end);
   }
 
-  /** Writes the snapshot at the base of a new segment, without a flush. */
+  /**
+   * Writes the snapshot at the base of a new segment or before a first producer, without a flush.
+   */
   public void writeAtBase(long base, byte[] encoded) {
     writeOpen(base, encoded).close();
   }

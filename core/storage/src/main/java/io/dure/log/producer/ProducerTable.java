@@ -449,6 +449,12 @@ public final class ProducerTable {
 
   // ---- snapshots ----
 
+  /** Returns whether any state is known to come from a batch below an offset. */
+  public boolean remembersBefore(long offset) {
+    return firstUnstable() < offset
+        || producers.values().stream().anyMatch(it -> it.remembersBefore(offset));
+  }
+
   /** Returns whether a transaction is open or announced, or has ended since the log was opened. */
   boolean hasTransactionState() {
     return firstUnstable() != Long.MAX_VALUE
