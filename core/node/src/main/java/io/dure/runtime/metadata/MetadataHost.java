@@ -339,7 +339,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
       rememberedVoters = voters;
       groupCommitLog.durability().storeEnd();
     }
-    groupCommitLog.durability().onTick(nowMs);
+    groupCommitLog.onTick(nowMs);
   }
 
   /**
