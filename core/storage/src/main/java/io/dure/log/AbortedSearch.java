@@ -20,6 +20,11 @@ import java.util.function.Supplier;
 final class AbortedSearch {
   private final long from;
   private long end;
+  private final int limit;
+
+  /** The offset after the marker with which the search reached its limit. */
+  private long limitEnd = Long.MAX_VALUE;
+
   private final List<AbortedTxn> found = new ArrayList<>(0);
 
   /** The segments that have been searched, each with its {@link Segment#changes}. */
@@ -33,29 +38,34 @@ final class AbortedSearch {
   /** The lowest first offset of the examined transactions that begin after the read. */
   private long firstOmitted = Long.MAX_VALUE;
 
-  private AbortedSearch(long from) {
+  private AbortedSearch(long from, int limit) {
     this.from = from;
+    this.limit = limit;
     this.next = from;
   }
 
-  /** See {@link LogState#abortedIn}. */
-  static List<AbortedTxn> run(LogState log, long from, long end) {
+  /** See {@link PartitionLog#abortedIn(long, long, int)}. */
+  static List<AbortedTxn> run(LogState log, long from, long end, int limit) {
     // A repeated read may end later, because more records have been committed.
     AbortedSearch search =
         log.abortedSearch
-            .filter(it -> it.from == from && end <= it.firstOmitted && it.isCurrent())
-            .orElseGet(() -> new AbortedSearch(from));
+            .filter(it ->
+                it.from == from
+                    && it.limit == limit
+                    && Math.min(end, it.limitEnd) <= it.firstOmitted
+                    && it.isCurrent())
+            .orElseGet(() -> new AbortedSearch(from, limit));
     log.abortedSearch = Optional.empty();
-    search.end = end;
+    search.end = Math.min(end, search.limitEnd);
     for (int i = log.indexOf(search.next);
-        i < log.segments.size() && search.lastStable < end;
+        i < log.segments.size() && search.lastStable < search.end;
         i++) {
       if (log.segments.get(i).mayHaveAborted() && search.next < log.endOf(i)) {
         search.searchIn(log, i);
       }
     }
     log.abortedSearch = Optional.empty();
-    search.found.removeIf(it -> it.firstOffset() >= end);
+    search.found.removeIf(it -> it.firstOffset() >= search.end);
     search.found.sort(Comparator.comparingLong(AbortedTxn::firstOffset));
     return search.found;
   }
@@ -81,6 +91,10 @@ final class AbortedSearch {
       firstOmitted = Math.min(firstOmitted, aborted.firstOffset());
     }
     next = aborted.lastOffset() + 1;
+    if (found.size() == limit && next < limitEnd) {
+      limitEnd = next;
+      end = Math.min(end, next);
+    }
     lastStable = aborted.lastStable();
     return lastStable < end;
   }

@@ -227,7 +227,7 @@ public final class LogRepair {
         neededFrom(damage) > damage.from()
             ? withDeleted(damage, batches, BatchFormat.HEADER_BYTES)
             : batches;
-    List<AbortedTxn> aborted = logState.abortedIn(damage.from(), damage.end());
+    List<AbortedTxn> aborted = logState.abortedIn(damage.from(), damage.end(), Integer.MAX_VALUE);
     return damage.isCoveredBy(bytes, logState.history())
             && SegmentRewrite.containsAbortMarkers(aborted, damage, bytes)
         ? Optional.of(new SegmentRewrite.Patch(damage, bytes))

@@ -321,8 +321,8 @@ public final class LogState {
    * Returns the aborted transactions that a read from {@code from} (inclusive) to {@code end}
    * (exclusive) must skip, ordered by first offset; see {@link AbortedTxn}.
    */
-  List<AbortedTxn> abortedIn(long from, long end) {
-    return readWithIndexRetry(() -> AbortedSearch.run(this, from, end));
+  List<AbortedTxn> abortedIn(long from, long end, int limit) {
+    return readWithIndexRetry(() -> AbortedSearch.run(this, from, end, limit));
   }
 
   Segment active() {

@@ -373,7 +373,15 @@ public final class PartitionLog implements AutoCloseable {
    * (exclusive) must skip, ordered by first offset.
    */
   public List<AbortedTxn> abortedIn(long from, long end) {
-    return logState.abortedIn(from, end);
+    return abortedIn(from, end, Integer.MAX_VALUE);
+  }
+
+  /**
+   * Like {@link #abortedIn(long, long)}, but lowers {@code end} to the offset after the marker of
+   * the {@code limit}-th transaction, in the order of the markers.
+   */
+  public List<AbortedTxn> abortedIn(long from, long end, int limit) {
+    return logState.abortedIn(from, end, limit);
   }
 
   /**

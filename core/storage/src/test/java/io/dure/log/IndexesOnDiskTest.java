@@ -159,6 +159,16 @@ class IndexesOnDiskTest {
     assertThat(deferred(end, () -> log.abortedIn(from, end)))
         .map(AbortedTxn::lastOffset)
         .isEqualTo(abortMarkersOf(from, end));
+    int limited =
+        abortMarkersOf(from, end).stream()
+            .sorted()
+            .skip(99)
+            .findFirst()
+            .map(it -> Math.min(end, it.intValue() + 1))
+            .orElse(end);
+    assertThat(deferred(end, () -> log.abortedIn(from, end, 100)))
+        .map(AbortedTxn::lastOffset)
+        .isEqualTo(abortMarkersOf(from, limited));
     TimeLookup lookup = log.lookup(end);
     assertThat(deferred(end, () -> lookup.firstAtOrAfter(from)))
         .isEqualTo(firstAtOrAfter(from, end));

@@ -22,7 +22,8 @@ import java.util.Optional;
  * The next chunk of a partition. It is planned on the partition's event loop, and written on
  * another thread.
  *
- * @param before the state of the series, whose history already extends to the target
+ * @param before the state of the series, whose history already extends to the latest end of the
+ *     chunk
  */
 record ChunkPlan(
     PartitionId partition,
@@ -33,6 +34,11 @@ record ChunkPlan(
     List<LogView.Extent> extents,
     long lastStable,
     List<AbortedTxn> aborted) {
+  /**
+   * A chunk ends after this many abort markers, because their transactions are held in the heap.
+   */
+  private static final int MAX_ABORTED = 10_000;
+
   /**
    * The records to upload.
    *
@@ -92,7 +98,22 @@ record ChunkPlan(
     if (extents.isEmpty()) {
       throw BackupException.retriable("Records have been removed before they were uploaded.");
     }
-    List<AbortedTxn> aborted = log.abortedIn(from, extents.getLast().end());
+    List<AbortedTxn> aborted = log.abortedIn(from, extents.getLast().end(), MAX_ABORTED);
+    long end =
+        aborted.stream()
+            .mapToLong(it -> it.lastOffset() + 1)
+            .sorted()
+            .skip(MAX_ABORTED - 1)
+            .findFirst()
+            .orElse(Long.MAX_VALUE);
+    if (end < target.end()) {
+      before =
+          new SeriesState(
+              before.history().truncateTo(end),
+              before.purgedEnd(),
+              before.bytes(),
+              before.records());
+    }
     return Optional.of(
         new ChunkPlan(
             id,

@@ -51,9 +51,10 @@ public interface BackupLog {
   boolean isNearlyFull();
 
   /**
-   * See {@link io.dure.log.PartitionLog#abortedIn}. Omits deleted records and uncommitted markers.
+   * See {@link io.dure.log.PartitionLog#abortedIn(long, long, int)}. Omits deleted records and
+   * uncommitted markers.
    */
-  List<AbortedTxn> abortedIn(long from, long end);
+  List<AbortedTxn> abortedIn(long from, long end, int limit);
 
   /** See {@link Partitions.LedPartition#checkLeadership}. */
   void checkLeadership(Consumer<Boolean> done);

@@ -110,11 +110,11 @@ public record HostedBackupLog(ReplicaHost host) implements BackupLog {
   }
 
   @Override
-  public List<AbortedTxn> abortedIn(long from, long end) {
+  public List<AbortedTxn> abortedIn(long from, long end, int limit) {
     long first = Math.max(from, host.log().history().start());
     return first >= end
         ? List.of()
-        : host.log().abortedIn(first, end).stream()
+        : host.log().abortedIn(first, end, limit).stream()
             .filter(it -> it.lastOffset() < highWatermark())
             .toList();
   }
