@@ -121,4 +121,19 @@ class AbortedIndexTest {
 
     assertThat(log.abortedIn(0, 6)).extracting(AbortedTxn::producerId).containsExactly(1L);
   }
+
+  @Test
+  void damageAfterAnEarlierReadIsDetected() {
+    for (int producer = 0; producer < 2_000; producer++) {
+      transaction(producer, false);
+    }
+    reopen();
+    assertThat(log.abortedIn(0, 3)).hasSize(1);
+
+    disk.flipBit(INDEX, 1_500 * 34 + 9, 0);
+
+    assertThat(log.abortedIn(4_500, 4_503))
+        .extracting(AbortedTxn::producerId)
+        .containsExactly(1_500L);
+  }
 }
