@@ -102,6 +102,11 @@ final class Clients {
     configure(new ConfigResource(ConfigResource.Type.GROUP, group), Map.of(key, value));
   }
 
+  void configureTopic(String topic, Map<String, String> settings)
+      throws ExecutionException, InterruptedException {
+    configure(new ConfigResource(ConfigResource.Type.TOPIC, topic), settings);
+  }
+
   void configure(ConfigResource resource, Map<String, String> settings)
       throws ExecutionException, InterruptedException {
     List<AlterConfigOp> changes =

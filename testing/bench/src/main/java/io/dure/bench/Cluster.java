@@ -51,6 +51,8 @@ final class Cluster implements AutoCloseable {
   private final Map<Integer, BrokerProcess> processes = new TreeMap<>();
   private final List<String> options = new ArrayList<>();
   private final List<String> jvmOptions = new ArrayList<>(List.of(MAX_HEAP, WarmTurn.JVM_FLAG));
+  private final List<String> kafkaFlags = new ArrayList<>(KAFKA_FLAGS);
+  private final List<String> kafkaSettings = new ArrayList<>();
   private final List<String> environment = new ArrayList<>(List.of("env"));
 
   Cluster(System system, int nodes, Path parent, boolean flushEach, Optional<Tls> tls)
@@ -86,6 +88,24 @@ final class Cluster implements AutoCloseable {
   /** Sets the heap limit of Dure brokers, in the JVM's notation. */
   void withHeap(String size) {
     jvmOptions.add("-Xmx" + size);
+  }
+
+  /** Sets the heap limit of either system. */
+  Cluster withHeapMib(int mib) {
+    withHeap(mib + "m");
+    kafkaFlags.addAll(List.of("-Xms" + mib + "m", "-Xmx" + mib + "m"));
+    return this;
+  }
+
+  /** Adds a broker setting, as KEY=VALUE, for either system. */
+  Cluster withSetting(String setting) {
+    kafkaSettings.add(setting);
+    return with("-c", setting);
+  }
+
+  Path partitionDirectory(int node, String topic, int partition) {
+    return directory.resolve(
+        (system == System.DURE ? "node-" : "kafka-data-") + node, topic + "-" + partition);
   }
 
   /** Spares Dure brokers the optimizing compiler. Their times must not be measured. */
@@ -195,7 +215,7 @@ final class Cluster implements AutoCloseable {
 
   private ProcessBuilder kafkaCommand(int node, Path log) {
     var command = new ArrayList<>(List.of(java()));
-    command.addAll(KAFKA_FLAGS);
+    command.addAll(kafkaFlags);
     Path config = directory.resolve("kafka-" + node + ".properties");
     command.addAll(List.of("-cp", kafkaLib(), "kafka.Kafka", config.toString()));
     return new ProcessBuilder(command)
@@ -248,6 +268,7 @@ final class Cluster implements AutoCloseable {
         "min.insync.replicas=" + Math.max(1, replicas - 1),
         // Remove a deleted topic immediately, not during another system's turn.
         "log.segment.delete.delay.ms=0",
+        String.join("\n", kafkaSettings),
         flushEach ? "log.flush.interval.messages=1" : "",
         tls.map(Tls::brokerSettings).orElse(Map.of()).entrySet().stream()
             .map(setting -> setting.getKey() + "=" + setting.getValue())
@@ -286,5 +307,9 @@ final class Cluster implements AutoCloseable {
   public void close() throws IOException {
     killAll();
     Leftovers.delete(directory);
+  }
+
+  Wire connect(int node) throws IOException {
+    return new Wire("127.0.0.1", ports.get(node - 1));
   }
 }

@@ -22,10 +22,11 @@ import picocli.CommandLine.Option;
       Backups.class,
       Tiering.class,
       DistantStore.class,
+      Large.class,
       CommandLine.HelpCommand.class
     },
     footer = "%nWithout clients: ./dev bench controller, and ./dev bench micro.",
-    synopsisSubcommandLabel = "(compare | load | cost | mirror | backup | tiered | store)")
+    synopsisSubcommandLabel = "(compare | load | cost | mirror | backup | tiered | store | large)")
 final class Main {
   static final Map<String, Object> ACKS_ALL = Map.of("acks", "all");
 

@@ -3,8 +3,11 @@ package io.dure.bench;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -52,10 +55,31 @@ final class ProcStat {
 
   /** Returns the total number of bytes that the processes have read from disk. */
   static long diskReadBytes(List<Long> pids) {
-    return pids.stream()
-        .flatMap(pid -> read(pid, "io").lines())
-        .filter(line -> line.startsWith("read_bytes:"))
-        .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
+    return pids.stream().mapToLong(pid -> counter(read(pid, "io"), "read_bytes:")).sum();
+  }
+
+  /**
+   * Returns the bytes that a process has written to files, even if it has deleted them unflushed.
+   */
+  static long diskWrittenBytes(long pid) {
+    return counter(read(pid, "io"), "write_bytes:");
+  }
+
+  /** Returns the number of bytes that Dure's event loops have read from disk. */
+  static long loopReadBytes(long pid) throws IOException {
+    try (Stream<Path> tasks = Files.list(Path.of("/proc/" + pid + "/task"))) {
+      return tasks
+          .map(task -> "task/" + task.getFileName())
+          .filter(task -> read(pid, task + "/comm").startsWith("loop-"))
+          .mapToLong(task -> counter(read(pid, task + "/io"), "read_bytes:"))
+          .sum();
+    }
+  }
+
+  static long counter(String text, String key) {
+    return text.lines()
+        .filter(line -> line.startsWith(key))
+        .mapToLong(line -> Long.parseLong(line.substring(key.length()).strip()))
         .sum();
   }
 
@@ -85,11 +109,29 @@ final class ProcStat {
     return count;
   }
 
+  /** Returns the size of the deleted files that a process keeps open, and thus allocated. */
+  static long deletedOpenBytes(long pid) throws IOException {
+    Map<Object, Object> sizes = new HashMap<>();
+    try (Stream<Path> open = Files.list(Path.of("/proc/" + pid + "/fd"))) {
+      for (Path descriptor : open.toList()) {
+        try {
+          Map<String, Object> file = Files.readAttributes(descriptor, "unix:fileKey,size");
+          if (Files.readSymbolicLink(descriptor).toString().endsWith(" (deleted)")) {
+            sizes.put(file.get("fileKey"), file.get("size"));
+          }
+        } catch (NoSuchFileException closed) {
+          // It occupies no space anymore.
+        }
+      }
+    }
+    return sizes.values().stream().mapToLong(Long.class::cast).sum();
+  }
+
   private static String read(long pid, String file) {
     Path path = Path.of("/proc", String.valueOf(pid), file);
     try {
       return Files.exists(path) ? Files.readString(path) : "";
-    } catch (java.nio.file.NoSuchFileException gone) {
+    } catch (NoSuchFileException gone) {
       return "";
     } catch (IOException e) {
       throw new UncheckedIOException(e);

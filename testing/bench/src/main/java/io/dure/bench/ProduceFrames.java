@@ -1,11 +1,14 @@
 package io.dure.bench;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -19,6 +22,7 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
 final class ProduceFrames {
   static final short VERSION = 11;
   private static final int TIMEOUT_MS = 30_000;
+  private static final int IN_FLIGHT = 128;
 
   /** The base offset, log append time and log start offset in a partition's response. */
   private static final int OFFSETS_BYTES = 3 * Long.BYTES;
@@ -57,7 +61,7 @@ final class ProduceFrames {
     return encode(topic, partitions, () -> randomBatch(shape, random));
   }
 
-  private static MemoryRecords randomBatch(Shape shape, SplittableRandom random) {
+  static MemoryRecords randomBatch(Shape shape, SplittableRandom random) {
     var records = new SimpleRecord[shape.records()];
     Arrays.setAll(
         records,
@@ -100,6 +104,24 @@ final class ProduceFrames {
     var data = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
     data.topicData().add(topicData);
     return Wire.frame(ApiKeys.PRODUCE, new ProduceRequest(data, VERSION));
+  }
+
+  /**
+   * Writes numbered batches in order to each of the first partitions, with many requests in flight.
+   */
+  static void write(
+      Wire wire, String topic, int partitions, long batches, LongFunction<MemoryRecords> batch)
+      throws IOException {
+    List<Integer> indexes = IntStream.range(0, partitions).boxed().toList();
+    for (long i = 0; i < batches + IN_FLIGHT; i++) {
+      if (i < batches) {
+        MemoryRecords records = batch.apply(i);
+        wire.send(encode(topic, indexes, () -> records));
+      }
+      if (i >= IN_FLIGHT) {
+        check(wire.receive(), partitions);
+      }
+    }
   }
 
   /**

@@ -47,6 +47,11 @@ final class Turns {
     if (profiler.isPresent()) {
       profiler.get().stop(pids, name + " " + subject.name());
     }
+    record(name, subject, turn, figures);
+  }
+
+  /** Adds the figures of a turn. One that restarts brokers cannot use {@link #measure}. */
+  void record(String name, Subject subject, int turn, Figures figures) {
     System.out.printf(
         "%s  %s%s: %s%n",
         subject.name(), name, turn < 0 ? ", not counted" : "", Report.format(figures.values()));
