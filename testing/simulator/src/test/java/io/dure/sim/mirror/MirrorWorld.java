@@ -23,8 +23,11 @@ import java.util.function.Supplier;
 final class MirrorWorld {
   static final long TIMEOUT_MS = 30_000;
 
-  /** Exceeds the 30 s after which a gap at the end of a topic without compaction is reported. */
-  private static final long TIMEOUT_WITH_GAP_MS = 45_000;
+  /**
+   * Allows for reaching a gap at the end of a topic without compaction, for the 30 s after which it
+   * is reported, and for the repair.
+   */
+  private static final long TIMEOUT_WITH_GAP_MS = TIMEOUT_MS + 30_000 + TIMEOUT_MS;
 
   /** Room for two fetches at a time, and for all of them. */
   private static final List<Long> FETCH_BYTES = List.of(128L << 10, 1L << 20);

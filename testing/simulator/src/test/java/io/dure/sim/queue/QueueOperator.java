@@ -22,6 +22,11 @@ import java.util.function.Consumer;
 
 /** Changes settings, redrives and deletes records, and asks leaders for the group's progress. */
 final class QueueOperator {
+  /**
+   * A timeout applies to this many records, because slow flushes can make a backlog take minutes.
+   */
+  private static final int PROGRESS_RECORDS = 500;
+
   private static final long TIMEOUT_MS = 20_000;
   private static final long POLL_MS = 40;
 
@@ -207,6 +212,14 @@ final class QueueOperator {
 
   /** Waits until the leader reports that the group has completed all records of a partition. */
   ShareSummary awaitNoLag(PartitionId partition, long timeoutMs) {
+    ShareSummary summary = ShareSummary.at(0);
+    do {
+      summary = awaitProgress(partition, summary.start() + PROGRESS_RECORDS, timeoutMs);
+    } while (summary.lag(logs.of(partition).size()) > 0);
+    return summary;
+  }
+
+  private ShareSummary awaitProgress(PartitionId partition, long start, long timeoutMs) {
     var last = new AtomicReference<Optional<ShareStatus>>(Optional.empty());
     var request = new ShareRequest.DescribePartitions(QueueProfile.GROUP, List.of(partition), true);
     cluster.await(
@@ -216,7 +229,8 @@ final class QueueOperator {
         timeoutMs,
         () -> {
           if (last.get()
-              .filter(it -> it.summary().lag(logs.of(partition).size()) == 0)
+              .filter(it ->
+                  it.summary().lag(logs.of(partition).size()) == 0 || it.summary().start() >= start)
               .isPresent()) {
             return true;
           }
