@@ -302,9 +302,34 @@ final class DiskDamageInjector {
     NodeProbe.Replica replica = open.get(partition);
     return replica != null
         && replica.highWatermark() >= end
-        && replica.log().startOffset() >= durability.readableFrom(partition)
+        && (replica.log().startOffset() >= durability.readableFrom(partition)
+            || !mayKnowLaterStart(partition, replica.log().startOffset()))
         && durability.containsAll(node, partition, committed.of(partition).before(end))
         && isIntact(replica.log());
+  }
+
+  /** A deletion that was never acknowledged may have been lost with the only disk that had it. */
+  private boolean mayKnowLaterStart(PartitionId partition, long start) {
+    List<NodeId> members =
+        world
+            .cluster()
+            .committedImage()
+            .flatMap(it -> it.partition(partition))
+            .map(it -> List.copyOf(it.members()))
+            .orElse(List.of());
+    var agreeing = new ArrayList<NodeId>();
+    for (NodeId member : members) {
+      if (world.cluster().isUp(member)) {
+        NodeProbe.each(
+            world.cluster().sim(member).node(),
+            it -> {
+              if (it.partition().equals(partition) && it.log().startOffset() <= start) {
+                agreeing.add(member);
+              }
+            });
+      }
+    }
+    return members.isEmpty() || agreeing.size() < members.size();
   }
 
   /**
