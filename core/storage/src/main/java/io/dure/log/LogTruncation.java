@@ -4,7 +4,9 @@ import io.dure.base.Check;
 import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.log.format.BatchFormat;
+import io.dure.log.format.ControlBatch;
 import io.dure.log.format.EpochHistory;
+import io.dure.log.format.TxnMarker;
 import io.dure.log.producer.ProducerSnapshots;
 import io.dure.log.producer.ProducerTable;
 import io.dure.log.segment.AbortedIndex;
@@ -52,7 +54,7 @@ final class LogTruncation {
             ? new ProducerTable()
             : logState.readWithIndexRetry(() -> logState.replay().until(end));
     logState.producers().replaceWith(producers);
-    if (last.mayHaveAborted()) {
+    if (last.mayHaveAborted() && mayAbort(last.cursorAt(position, end))) {
       logState.readWithIndexRetry(() -> {
         AbortedIndex whole = logState.aborted(kept); // a rebuild may need the truncated batches
         last.truncateAborted(end);
@@ -104,6 +106,29 @@ final class LogTruncation {
         throw e;
       }
       return false;
+    }
+  }
+
+  /**
+   * Returns false if the remaining batches have no abort marker, which spares reading the index.
+   */
+  private static boolean mayAbort(BatchCursor batch) {
+    try {
+      while (batch.next()) {
+        batch.verify();
+        if (BatchFormat.isControl(batch.header(), batch.headerAt())
+            && !ControlBatch.marker(batch.header(), batch.headerAt())
+                .map(TxnMarker::commit)
+                .orElse(false)) {
+          return true;
+        }
+      }
+      return false;
+    } catch (DiskException e) {
+      if (!e.isCorrupt()) {
+        throw e;
+      }
+      return true;
     }
   }
 
@@ -187,6 +212,17 @@ final class LogTruncation {
     }
     ProducerTable then = logState.readWithIndexRetry(() -> logState.replay().until(base));
     logState.snapshots().writeFirstSync(base, then.encode());
+  }
+
+  /** See {@link PartitionLog#prepareStart}. At the log end, the snapshot is usually new. */
+  void prepareStart(long offset) {
+    int first = logState.indexOf(offset);
+    if (first > 0 && offset > logState.visibleStart() && offset < logState.history().end()) {
+      logState
+          .snapshots()
+          .prefetch(logState.segments.get(first).base())
+          .ifPresent(logState.files.loader()::require);
+    }
   }
 
   /** See {@link PartitionLog#moveStart}. */

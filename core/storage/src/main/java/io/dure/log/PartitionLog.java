@@ -451,6 +451,11 @@ public final class PartitionLog implements AutoCloseable {
     truncation().moveStart(offset);
   }
 
+  /** Loads the producer snapshot that {@link #moveStart} copies. */
+  public void prepareStart(long offset) {
+    truncation().prepareStart(offset);
+  }
+
   /** Requests the flushes that advance {@link #durableStart} to {@link #startOffset}. */
   public void makeStartDurable() {
     points.startMoved();

@@ -313,7 +313,9 @@ final class AssignedReplicas {
     if (!claim(directory, partition.id())) {
       return existing;
     }
+    long startMs = context.clock().nowMs();
     Optional<ReplicaHost> opened = opened(directory, topic, partition, settings);
+    openQueue.onOpened(context.clock().nowMs() - startMs);
     opened.ifPresent(host -> {
       hosts.put(partition.id(), host);
       producerMemory.onOpened(host.log().evictableProducers());

@@ -19,6 +19,9 @@ import java.util.function.Predicate;
 final class ReplicaOpenQueue {
   private static final long PAUSE_MS = 1;
 
+  /** The number of empty replicas that can be opened in a millisecond. */
+  private static final int REPLICAS_PER_MS = 2;
+
   /**
    * A queued replica.
    *
@@ -72,6 +75,14 @@ final class ReplicaOpenQueue {
         new QueuedReplica(directory, settings, queued == null ? () -> {} : queued.then()));
     schedule();
     return false;
+  }
+
+  /**
+   * Shortens the batch after a slow replica, such as one with many segments or unverified records.
+   */
+  void onOpened(long elapsedMs) {
+    left = (int) Math.max(0, left - REPLICAS_PER_MS * elapsedMs);
+    spare = (int) Math.max(0, spare - REPLICAS_PER_MS * elapsedMs);
   }
 
   /** Opens the replica immediately if it is queued. */

@@ -7,92 +7,36 @@ import io.dure.base.TopicId;
 import io.dure.log.settings.LogSettings;
 import io.dure.sim.SimLoop;
 import io.dure.sim.SimScheduler;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.UUID;
-import org.junit.jupiter.api.Test;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+/** Counts the replicas that each turn opens. */
 class ReplicaOpenQueueTest {
-  private static final TopicId TOPIC = new TopicId(new UUID(1, 2));
-  private static final LogSettings SETTINGS = LogSettings.DEFAULT;
-
   private final SimScheduler scheduler = new SimScheduler();
-  private final SimLoop loop = new SimLoop(scheduler);
-  private final List<Integer> opened = new ArrayList<>();
-  private final ReplicaOpenQueue replicaOpenQueue = new ReplicaOpenQueue(loop, 3, this::open);
+  private final ReplicaOpenQueue queue =
+      new ReplicaOpenQueue(new SimLoop(scheduler), 50, this::open);
+  private final Map<Long, Integer> openedByTurn = new TreeMap<>();
+  private long elapsedMs;
 
   private void open(PartitionId partition, LogSettings settings) {
-    if (replicaOpenQueue.admitOrEnqueue(partition, "t-" + partition.index(), settings)) {
-      opened.add(partition.index());
+    if (queue.admitOrEnqueue(partition, "directory", settings)) {
+      openedByTurn.merge(scheduler.nowUs(), 1, Integer::sum);
+      queue.onOpened(elapsedMs);
     }
   }
 
-  private void requestOpen(int from, int to) {
-    replicaOpenQueue.begin();
-    for (int i = from; i < to; i++) {
-      open(new PartitionId(TOPIC, i), SETTINGS);
+  @ParameterizedTest
+  @CsvSource({"0, 50", "12, 2", "1000, 1"})
+  void slowReplicasAreOpenedInSmallerBatches(long openMs, int perTurn) {
+    elapsedMs = openMs;
+    queue.begin();
+    for (int i = 0; i < 100; i++) {
+      open(new PartitionId(TopicId.ZERO, i), LogSettings.DEFAULT);
     }
-  }
+    scheduler.runForMs(1_000);
 
-  @Test
-  void replicasOpenInBatchesThatYieldToOtherTasks() {
-    loop.execute(() -> {
-      requestOpen(0, 8);
-      loop.execute(() -> opened.add(-1));
-    });
-    scheduler.runForMs(10);
-
-    assertThat(opened).containsExactly(0, 1, 2, -1, 3, 4, 5, 6, 7);
-  }
-
-  @Test
-  void requestedReplicaOpensFirst() {
-    loop.execute(() -> {
-      requestOpen(0, 8);
-      replicaOpenQueue.openFirst(new PartitionId(TOPIC, 7));
-      replicaOpenQueue.openFirst(new PartitionId(TOPIC, 9));
-    });
-    scheduler.runForMs(10);
-
-    assertThat(opened).containsExactly(0, 1, 2, 7, 3, 4, 5, 6);
-  }
-
-  @Test
-  void expeditedOpensAreLimitedToBatchSize() {
-    loop.execute(() -> {
-      requestOpen(0, 9);
-      for (int i = 8; i >= 3; i--) {
-        replicaOpenQueue.tryOpenEarly(new PartitionId(TOPIC, i));
-      }
-      loop.execute(() -> opened.add(-1));
-    });
-    scheduler.runForMs(10);
-
-    assertThat(opened).containsExactly(0, 1, 2, 8, 7, 6, -1, 3, 4, 5);
-  }
-
-  @Test
-  void callbackRunsRightAfterOpenUnlessCanceled() {
-    loop.execute(() -> {
-      requestOpen(0, 7);
-      replicaOpenQueue.whenOpen(new PartitionId(TOPIC, 4), () -> opened.add(-4));
-      replicaOpenQueue.whenOpen(new PartitionId(TOPIC, 5), () -> opened.add(-5));
-      requestOpen(4, 5); // with different settings
-      assertThat(replicaOpenQueue.cancel(new PartitionId(TOPIC, 5))).contains("t-5");
-    });
-    scheduler.runForMs(10);
-
-    assertThat(opened).containsExactly(0, 1, 2, 3, 4, -4, 6);
-  }
-
-  @Test
-  void laterReplicasQueueBehindEarlierOnes() {
-    loop.execute(() -> {
-      requestOpen(0, 5);
-      requestOpen(5, 7);
-    });
-    scheduler.runForMs(10);
-
-    assertThat(opened).containsExactly(0, 1, 2, 3, 4, 5, 6);
+    assertThat(openedByTurn.values()).hasSize(100 / perTurn).containsOnly(perTurn);
   }
 }

@@ -4,7 +4,10 @@ import io.dure.base.Disk;
 import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.log.files.FileRemover;
+import io.dure.log.files.Load;
+import io.dure.log.files.Loader;
 import io.dure.log.index.LogFiles;
+import io.dure.log.segment.UncachedRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +37,9 @@ public final class ProducerSnapshots {
 
   /** The offsets of the snapshots, so that a long log does not list its directory for each one. */
   private @Nullable NavigableSet<Long> ends;
+
+  /** The snapshot that the last {@link #prefetch} has read, or -1. */
+  private long prefetchedEnd = -1;
 
   public ProducerSnapshots(LogFiles files) {
     this.disk = files.disk();
@@ -171,6 +177,43 @@ public final class ProducerSnapshots {
   public Optional<DiskFile> copyFirst(long base) {
     return newestUpTo(base, base)
         .map(there -> writeOpen(name(base, COPY_SUFFIX), there.table().encode()));
+  }
+
+  /**
+   * Returns the load after which {@link #copyFirst} does not wait for the device, if it needs one.
+   */
+  public Optional<Load> prefetch(long base) {
+    if (base == prefetchedEnd || (ends != null && !ends.contains(base))) {
+      return Optional.empty();
+    }
+    String path = name(base, SUFFIX);
+    return Optional.of(
+        new Load() {
+          @Override
+          public Object key() {
+            return path;
+          }
+
+          @Override
+          public boolean step() {
+            try {
+              disk.openExisting(path)
+                  .ifPresent(file -> {
+                    try (file) {
+                      Loader.run(new UncachedRange(file, 0, (int) file.size()));
+                    }
+                  });
+            } catch (DiskException _) {
+              // The copy reports it.
+            }
+            return true;
+          }
+
+          @Override
+          public void complete() {
+            prefetchedEnd = base;
+          }
+        });
   }
 
   private static void flushAndClose(DiskFile file) {

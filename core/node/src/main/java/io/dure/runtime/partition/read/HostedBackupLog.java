@@ -84,6 +84,7 @@ public record HostedBackupLog(ReplicaHost host) implements BackupLog {
       return false;
     }
     host.groupCommitLog().loads().requireRecords(range.end(), 1);
+    host.log().prepareStart(range.end());
     // The replica takes further steps, which must not end halfway.
     return host.log()
         .files()

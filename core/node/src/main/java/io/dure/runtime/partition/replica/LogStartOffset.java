@@ -163,8 +163,9 @@ public final class LogStartOffset {
       Optional<Long> start =
           groupCommitLog
               .loads()
-              .attempt(
-                  () -> log.retentionStartOffset(partition.highWatermark(), unspared, expiryMs));
+              .attempt(() ->
+                  prepared(
+                      log.retentionStartOffset(partition.highWatermark(), unspared, expiryMs)));
       start.ifPresent(this::moveTo);
       return start.isPresent();
     }
@@ -286,7 +287,13 @@ public final class LogStartOffset {
    */
   public boolean canMoveTo(long offset) {
     return offset <= groupCommitLog.log().startOffset()
-        || groupCommitLog.loads().isInMemory(offset, 1, true);
+        || (groupCommitLog.loads().isInMemory(offset, 1, true)
+            && groupCommitLog.loads().attempt(true, () -> prepared(offset)).isPresent());
+  }
+
+  private long prepared(long start) {
+    groupCommitLog.log().prepareStart(start);
+    return start;
   }
 
   void onCommitted() {
