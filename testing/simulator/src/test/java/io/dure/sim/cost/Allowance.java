@@ -8,8 +8,10 @@ enum Allowance {
   EACH_RECORD,
   /** The step stores another copy of the log. */
   COPY,
-  /** A log is opened, which lists its directory. */
+  /** A log is opened, which lists its directory and checks the size of each segment. */
   OPENING,
+  /** Another thread verifies a segment's whole index of aborted transactions at its first use. */
+  ABORTED_SEARCH,
   /** An event loop reads from the device, a number of times that does not depend on the size. */
   BLOCKING_READS
 }

@@ -13,7 +13,10 @@ enum Content {
   WITHOUT_TIMESTAMPS,
   /** Transactions of one record, two in three of which are aborted. */
   TRANSACTIONS,
-  /** The same, during one transaction that is aborted at the end of the log. */
+  /**
+   * The same, during one transaction that is aborted at the end of the log. Each read must search
+   * for its outcome, so only the costs of turns are compared.
+   */
   LONG_TRANSACTION;
 
   /** The age of the first record. The others are spread evenly from then until now. */

@@ -17,6 +17,7 @@ import io.dure.sim.broker.Client;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
@@ -190,11 +191,13 @@ final class CoordinatorScenarios {
     site.cluster.runForMs(3_000);
     site.configure("max.message.bytes", 2_000_000);
     // A log assumes that its most recent appends are in the page cache.
-    site.cluster.voters().forEach(site.cluster::stop);
-    site.cluster.startAll();
+    List<NodeId> others = site.cluster.voters().subList(1, 3);
+    others.forEach(site.cluster::stop);
+    others.forEach(site.cluster::start);
     site.cluster.runForMs(3_000);
-    site.measure(
-        "catch-up of the metadata",
+    others.forEach(it -> site.cluster.disk(it).evictPages());
+    site.steps.measure(
+        new Step("sending old metadata", Set.of()),
         () -> {
           site.cluster.reconnectAll();
           site.await(

@@ -1,5 +1,6 @@
 package io.dure.sim.cost;
 
+import static io.dure.sim.cost.Allowance.ABORTED_SEARCH;
 import static io.dure.sim.cost.Allowance.EACH_SEGMENT;
 import static io.dure.sim.cost.SizedCluster.FIRST;
 import static io.dure.sim.cost.SizedCluster.TOPIC;
@@ -39,7 +40,12 @@ final class RequestScenarios {
         500);
     for (long offset : List.of(0L, end * 2 / 5, end - 2)) {
       site.restart();
-      var response = (FetchResponseData) requests.send(ApiKeys.FETCH, "fetchOffset", offset);
+      var response =
+          (FetchResponseData)
+              requests.measured(
+                  ApiKeys.FETCH.name,
+                  () -> requests.call(ApiKeys.FETCH, "fetchOffset", offset),
+                  ABORTED_SEARCH);
       assertThat(response.responses().getFirst().partitions().getFirst().records().sizeInBytes())
           .isPositive();
     }
@@ -49,7 +55,8 @@ final class RequestScenarios {
           for (int i = 0; i < 10; i++) {
             requests.call(ApiKeys.FETCH, "fetchOffset", end / 3 * (1 + i % 2) + i);
           }
-        });
+        },
+        ABORTED_SEARCH);
     for (long time : List.of(-3L, 0L, site.wallMs() - Content.AGE_MS * 2 / 5, site.wallMs())) {
       site.restart();
       requests.send(ApiKeys.LIST_OFFSETS, "timestamp", time);

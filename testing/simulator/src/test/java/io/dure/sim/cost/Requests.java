@@ -104,7 +104,7 @@ final class Requests {
         () -> assertThatThrownBy(() -> call(request)).hasMessageContaining(reason));
   }
 
-  private <R> R measured(String name, Supplier<R> request, Allowance... allowed) {
+  <R> R measured(String name, Supplier<R> request, Allowance... allowed) {
     List<R> response = new ArrayList<>();
     site.measure(name, () -> response.add(request.get()), allowed);
     return response.getFirst();

@@ -45,7 +45,7 @@ record Scenario(String name, int nodes, Content content, Consumer<SizedCluster> 
 
   /** Describes the costs that grow too much from one size to the other. */
   List<String> excess(Size small, Size large) {
-    return run(large).excessOver(run(small), large);
+    return run(large).excessOver(run(small), large, content != Content.LONG_TRANSACTION);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.dure.sim.cost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.backup.MemoryBuckets;
+import io.dure.base.DiskFile;
 import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
@@ -151,6 +152,12 @@ final class SizedCluster {
               0,
               epoch)) {
         writer.accept(log, epoch);
+      }
+      // The operating system has long since written the indexes of old records.
+      for (String name : cluster.disk(node).files()) {
+        try (DiskFile file = cluster.disk(node).open(name)) {
+          file.flush();
+        }
       }
     }
     start();

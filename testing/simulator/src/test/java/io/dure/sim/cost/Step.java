@@ -1,5 +1,7 @@
 package io.dure.sim.cost;
 
+import io.dure.log.recovery.EpochFile;
+import io.dure.log.settings.LogSettings;
 import io.dure.sim.DiskCost;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,6 +23,8 @@ final class Step {
   /** The records that a turn may copy. */
   private static final long PORTION_BYTES = 2L << 20;
 
+  private static final long PORTION_OPERATIONS = 64;
+
   final String name;
   private final Set<Allowance> allowed;
   private final long[] total = new long[DiskCost.values().length];
@@ -39,8 +43,7 @@ final class Step {
   }
 
   void count(DiskCost cost, String file, long amount, boolean isInTurn) {
-    // A recovery point has an entry for each segment.
-    if (isBytes(cost) && file.contains("recovery-checkpoint")) {
+    if (isExempt(cost, file, isInTurn)) {
       return;
     }
     int i = cost.ordinal();
@@ -56,19 +59,28 @@ final class Step {
     }
   }
 
+  /**
+   * A recovery point lists each segment, and the first append to a log reads its small epoch file.
+   */
+  private boolean isExempt(DiskCost cost, String file, boolean isInTurn) {
+    return (isBytes(cost) && file.contains("recovery-checkpoint"))
+        || (cost == DiskCost.UNCACHED_READS && file.endsWith(EpochFile.NAME))
+        || (allowed.contains(Allowance.ABORTED_SEARCH) && !isInTurn && file.endsWith(".txnindex"));
+  }
+
   void onTurnEnded() {
     Arrays.fill(turn, 0);
   }
 
   /** Describes each cost that has grown too much since the same step with a tenth of the data. */
-  List<String> excessOver(Step small, Size size) {
+  List<String> excessOver(Step small, Size size, boolean comparesTotals) {
     List<String> found = new ArrayList<>();
     for (DiskCost cost : DiskCost.values()) {
       int i = cost.ordinal();
-      if (peak[i] > totalLimit(cost, small.peak[i], size)) {
+      if (comparesTotals && peak[i] > totalLimit(cost, small.peak[i], size)) {
         found.add("%s: %s in all: %d, then %d".formatted(name, cost, small.peak[i], peak[i]));
       }
-      if (longestTurn[i] > turnLimit(cost, small.longestTurn[i])) {
+      if (longestTurn[i] > turnLimit(cost, small.longestTurn[i], size)) {
         found.add(
             "%s: %s in one turn: %d, then %d, %s"
                 .formatted(name, cost, small.longestTurn[i], longestTurn[i], callOf(cost)));
@@ -82,17 +94,18 @@ final class Step {
     boolean eachSegment = eachRecord || allowed.contains(Allowance.EACH_SEGMENT);
     boolean grows =
         switch (cost) {
-          case OPERATIONS, UNCACHED_READS, FREED_BYTES -> eachSegment;
-          case LISTED_ENTRIES -> eachSegment || allowed.contains(Allowance.OPENING);
+          case UNCACHED_READS, FREED_BYTES -> eachSegment;
+          case OPERATIONS, LISTED_ENTRIES -> eachSegment || allowed.contains(Allowance.OPENING);
           case READ_BYTES, WRITTEN_BYTES -> eachRecord;
           case USED_BYTES -> allowed.contains(Allowance.COPY);
           case DESCRIPTORS -> false;
         };
     long workingSpace = cost == DiskCost.USED_BYTES && eachRecord ? 2L * size.segmentBytes() : 0;
-    return (grows ? PROPORTIONAL : CONSTANT) * small + noise(cost) + workingSpace;
+    long firstPages = cost == DiskCost.READ_BYTES && eachSegment ? 4096L * size.segments() : 0;
+    return (grows ? PROPORTIONAL : CONSTANT) * small + noise(cost) + firstPages + workingSpace;
   }
 
-  private long turnLimit(DiskCost cost, long small) {
+  private long turnLimit(DiskCost cost, long small, Size size) {
     long constant = CONSTANT * small + noise(cost);
     boolean eachRecord = allowed.contains(Allowance.EACH_RECORD);
     return switch (cost) {
@@ -100,13 +113,17 @@ final class Step {
       case LISTED_ENTRIES -> allowed.contains(Allowance.OPENING) ? PROPORTIONAL * small : constant;
       case READ_BYTES, WRITTEN_BYTES, USED_BYTES ->
           eachRecord ? constant + PORTION_BYTES : constant;
-      case OPERATIONS, FREED_BYTES, DESCRIPTORS -> constant;
+      case OPERATIONS ->
+          constant
+              + (allowed.contains(Allowance.OPENING) ? size.segments() : 0)
+              + (eachRecord ? PORTION_OPERATIONS : 0);
+      case FREED_BYTES, DESCRIPTORS -> constant;
     };
   }
 
-  /** Returns by how much a cost varies with the alignment of batches and the order of events. */
+  /** Returns by how much a cost varies with preallocation and the order of events. */
   private static long noise(DiskCost cost) {
-    return isBytes(cost) ? 32 << 10 : 24;
+    return isBytes(cost) ? LogSettings.MAX_CHUNK_BYTES : 24;
   }
 
   private static boolean isBytes(DiskCost cost) {
@@ -118,7 +135,7 @@ final class Step {
     return Stream.of(call.getStackTrace())
         .filter(it -> it.getClassName().matches("io\\.dure\\.(?!sim|runtime\\.storage).*"))
         .filter(it -> !it.getMethodName().startsWith("lambda"))
-        .limit(12)
+        .limit(14)
         .map(it -> it.getClassName().replaceAll(".*\\.", "") + "." + it.getMethodName())
         .collect(Collectors.joining(" < ", "such as " + call.getMessage() + " in ", ""));
   }

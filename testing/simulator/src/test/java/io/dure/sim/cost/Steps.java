@@ -33,10 +33,10 @@ final class Steps {
   }
 
   /** See {@link Step#excessOver}. */
-  List<String> excessOver(Steps small, Size size) {
+  List<String> excessOver(Steps small, Size size, boolean comparesTotals) {
     assertThat(names()).isNotEmpty().isEqualTo(small.names());
     return IntStream.range(0, all.size())
-        .mapToObj(i -> all.get(i).excessOver(small.all.get(i), size))
+        .mapToObj(i -> all.get(i).excessOver(small.all.get(i), size, comparesTotals))
         .flatMap(List::stream)
         .toList();
   }

@@ -203,6 +203,7 @@ final class TaskScenarios {
         .partitions()
         .deleteRecords(id, log.endOffset() - 1, Long.MAX_VALUE, Runnable::run, _ -> {});
     awaitDeletion(site, log.endOffset() - 1);
+    // The leader replays the producers of the first segment up to its new start.
     site.measure(
         "log reset",
         () -> {
@@ -210,7 +211,7 @@ final class TaskScenarios {
           awaitCopy(site, follower);
           site.cluster.runForMs(FREE_MS);
         },
-        EACH_SEGMENT,
+        EACH_RECORD,
         BLOCKING_READS);
     assertThat(site.log(follower, TOPIC).generation()).isPositive();
   }
