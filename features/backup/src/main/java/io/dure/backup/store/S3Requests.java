@@ -94,7 +94,8 @@ final class S3Requests {
     Thread.startVirtualThread(task);
     try {
       T response = await(call, task);
-      call.onProgress();
+      Progress.report(); // not for the call, whose responses may all stall after their headers
+
       return response;
     } catch (TimeoutException | InterruptedException e) {
       task.cancel(true);
