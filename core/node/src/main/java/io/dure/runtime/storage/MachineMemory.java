@@ -21,6 +21,25 @@ public final class MachineMemory implements SpareMemory {
   /** The heap needs a thousandth of a cache's size to describe it, so this limits that to 4 %. */
   private static final int MAX_BYTES_PER_HEAP_BYTE = 40;
 
+  /**
+   * The memory that the heap may still take. A committed page, as with {@code -Xms}, counts as free
+   * for the kernel until it is first used. Not thread-safe.
+   */
+  static final class HeapReserve {
+    private final long maxBytes;
+    private long touchedBytes;
+
+    HeapReserve(long maxBytes) {
+      this.maxBytes = maxBytes;
+    }
+
+    /** Returns the reserve after this reading of the heap. */
+    long update(long committedBytes, long unusedBytes) {
+      touchedBytes = Math.clamp(touchedBytes, committedBytes - unusedBytes, committedBytes);
+      return maxBytes - touchedBytes;
+    }
+  }
+
   private final LongSupplier freeBytes;
   private final long maxBytes;
 
@@ -40,9 +59,10 @@ public final class MachineMemory implements SpareMemory {
   public static SpareMemory ofThisProcess() {
     var available = new AvailableMemory(Path.of("/"));
     Runtime runtime = Runtime.getRuntime();
-    // The heap may still grow to its limit.
+    var heap = new HeapReserve(runtime.maxMemory());
     return new MachineMemory(
-        () -> available.bytes().orElse(0) - (runtime.maxMemory() - runtime.totalMemory()),
+        () ->
+            available.bytes().orElse(0) - heap.update(runtime.totalMemory(), runtime.freeMemory()),
         MAX_BYTES_PER_HEAP_BYTE * runtime.maxMemory());
   }
 

@@ -109,4 +109,14 @@ class MachineMemoryTest {
     assertThat(last.get(1)).as("the kernel has the page back").isZero();
     assertThat(memory.excessBytes()).isZero();
   }
+
+  @Test
+  void heapIsReservedUntilItHasBeenUsed() {
+    var heap = new MachineMemory.HeapReserve(1_000);
+
+    assertThat(heap.update(1_000, 900)).as("committed at the start").isEqualTo(900);
+    assertThat(heap.update(1_000, 300)).isEqualTo(300);
+    assertThat(heap.update(1_000, 900)).as("collected").isEqualTo(300);
+    assertThat(heap.update(200, 100)).as("returned to the kernel").isEqualTo(800);
+  }
 }
