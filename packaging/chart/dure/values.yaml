@@ -33,7 +33,7 @@ envFrom: []
 extraVolumes: []
 extraVolumeMounts: []
 
-# The percentage of the memory limit that the Java heap may use. The rest is for the JVM itself and for recent records.
+# The percentage of the memory limit, or else of the request, that the Java heap may use. The rest is for the JVM itself and for recent records.
 heapPercent: 40
 
 resources:

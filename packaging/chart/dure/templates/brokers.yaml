@@ -142,8 +142,10 @@ spec:
               export DURE_ADVERTISED_LISTENERS="{{ $protocol }}://$DURE_ADVERTISED_LISTENERS,EXTERNAL://$host:$port"
               export DURE_LISTENER_SECURITY_PROTOCOL_MAP=EXTERNAL:{{ $protocol }}
               {{- end }}
+              # Without a limit, the heap and the tail cache would be shares of the node's memory.
+              [ -z "${MEMORY_REQUEST:-}" ] || set -- --default "log.tail.cache.bytes=$((MEMORY_REQUEST / 8 < 1 << 36 ? MEMORY_REQUEST / 8 : 1 << 36))" "$@"
               # An -Xmx in DURE_JVM_OPTS overrides this.
-              [ -n "${KAFKA_HEAP_OPTS:-}" ] || export DURE_JVM_OPTS="-XX:MaxRAMPercentage={{ .Values.heapPercent | default 40 }} ${DURE_JVM_OPTS:-}"
+              [ -n "${KAFKA_HEAP_OPTS:-}" ] || export DURE_JVM_OPTS="${MEMORY_REQUEST:+-XX:MaxRAM=$MEMORY_REQUEST }-XX:MaxRAMPercentage={{ .Values.heapPercent | default 40 }} ${DURE_JVM_OPTS:-}"
               {{- if .Values.secure }}
               export DURE_SECURE_HOSTS="{{ .Release.Name }},{{ .Release.Name }}.{{ .Release.Namespace }},{{ .Release.Name }}.{{ $domain }}"
               # A broker with a CA in its data directory always runs in secure mode.
@@ -171,6 +173,10 @@ spec:
                 {{- range $i := until $founders }}
                 {{- if $i }},{{ end }}{{ $.Release.Name }}-{{ $i }}.{{ $domain }}:9092
                 {{- end }}"
+            {{- if and ((.Values.resources).requests).memory (not ((.Values.resources).limits).memory) }}
+            - name: MEMORY_REQUEST
+              valueFrom: {resourceFieldRef: {resource: requests.memory, divisor: "1"}}
+            {{- end }}
             {{- if $external.enabled }}
             - name: NODE_ADDRESS
               valueFrom: {fieldRef: {fieldPath: status.hostIP}}
