@@ -35,7 +35,8 @@ final class Large implements Callable<Integer> {
     RESTART,
     EXPIRY,
     FAILOVER,
-    COMPACTION
+    COMPACTION,
+    HISTORY
   }
 
   @Option(names = "--what", split = ",", description = "The parts to run.")
@@ -74,6 +75,9 @@ final class Large implements Callable<Integer> {
   @Option(names = "--keys", description = "Its number of distinct keys.")
   int keys = 10_000_000;
 
+  @Option(names = "--objects", description = "Objects of the tiered partition.")
+  int objects = 105_000;
+
   @Option(names = "--tree", description = "Working tree whose Dure is measured.")
   String tree = System.getenv("DURE_HOME");
 
@@ -100,6 +104,9 @@ final class Large implements Callable<Integer> {
     }
     if (what.contains(Part.COMPACTION)) {
       compaction();
+    }
+    if (what.contains(Part.HISTORY)) {
+      LargeHistory.compare(objects, dir);
     }
     return 0;
   }
