@@ -74,6 +74,7 @@ final class MemoryCheck {
           RESPONSES,
           PRODUCERS,
           FETCH_SESSIONS,
+          INDEXES,
           QUEUES,
           MIRRORS,
           MIRROR_BUFFERS,
