@@ -4,6 +4,7 @@ import io.dure.log.compaction.Compaction;
 import io.dure.log.compaction.CompactionDemand;
 import io.dure.log.compaction.CompactionLimits;
 import io.dure.log.compaction.SegmentWriter;
+import io.dure.log.segment.AbortedView;
 import io.dure.log.segment.Segment;
 import io.dure.log.settings.CompactionSettings;
 import java.util.ArrayList;
@@ -100,7 +101,7 @@ final class CompactionPlanner {
                 logState.history(),
                 IntStream.range(0, logState.segments.size())
                     .filter(i -> logState.segments.get(i).mayHaveAborted())
-                    .mapToObj(this::abortedScan)
+                    .mapToObj(this::aborted)
                     .toList(),
                 logState.producers().remembered(),
                 wallMs,
@@ -108,8 +109,10 @@ final class CompactionPlanner {
                 purgeLimit)));
   }
 
-  private Compaction.AbortedScan abortedScan(int index) {
-    return logState.verifiedAborted(index)::scan;
+  private Compaction.Aborted aborted(int index) {
+    Segment segment = logState.segments.get(index);
+    AbortedView view = logState.aborted(index).view();
+    return new Compaction.Aborted(segment, segment.changes(), view);
   }
 
   /**
@@ -185,9 +188,13 @@ final class CompactionPlanner {
 
   /**
    * Records the end of a compaction. If it completed, the log is clean up to the compaction's end
-   * offset.
+   * offset. A corrupt index is rebuilt before the next one.
    */
   void finished(Compaction compaction) {
+    compaction
+        .corruptIndex()
+        .filter(index -> index.changes() == index.segment().changes())
+        .ifPresent(index -> index.segment().aborted().invalidate());
     if (compaction.isComplete()) {
       logState.cleanedTo(compaction.end());
     }

@@ -399,12 +399,18 @@ public final class LogState {
     if (deleted.isEmpty()) {
       return List.of();
     }
-    List<DiskFile> expired =
-        deleted
-            .get()
-            .takeExpired(nowMs, file -> pinned.filter(view -> view.keeps(file)).isPresent());
+    List<DiskFile> expired = deleted.get().takeExpired(nowMs, this::isPinned);
     deleted = deleted.filter(files -> !files.isEmpty());
     return expired;
+  }
+
+  private boolean isPinned(DiskFile file) {
+    return pinned.filter(view -> view.keeps(file)).isPresent();
+  }
+
+  boolean isFreeingFiles() {
+    return !files.remover().isIdle()
+        || deleted.filter(it -> it.isDelaying(this::isPinned)).isPresent();
   }
 
   void closeAll() {

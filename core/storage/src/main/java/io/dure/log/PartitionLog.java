@@ -609,6 +609,11 @@ public final class PartitionLog implements AutoCloseable {
     return logState.takeExpiredFiles(nowMs);
   }
 
+  /** Returns whether obsolete files will soon be freed. Those that a view pins do not count. */
+  public boolean isFreeingFiles() {
+    return logState.isFreeingFiles();
+  }
+
   /** Flushes everything, so that the next {@link #open} reads nothing, and closes the files. */
   @Override
   public void close() {

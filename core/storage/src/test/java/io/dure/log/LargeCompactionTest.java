@@ -136,6 +136,21 @@ class LargeCompactionTest {
   }
 
   @Test
+  void corruptAbortedIndexIsRebuiltBeforeAnyRecordIsRemoved() {
+    write(10, 10, i -> i);
+    writeInTransaction(1, 0, 0);
+    endTransaction(1, 0, false);
+    Compaction compaction = begin(LIMITS);
+    disk.flipBit("orders-0/" + Segment.name(0).replace(".log", ".txnindex"), 9, 3);
+
+    finish(compaction);
+    assertThat(log.cleanedEnd()).isZero();
+    finish(begin(LIMITS));
+
+    assertOnlyLastRecordsRemain();
+  }
+
+  @Test
   void missingSourceFailsTheCompactionAndIsNotCreated() {
     write(100, 50, _ -> 0);
     Compaction compaction = begin(LIMITS);

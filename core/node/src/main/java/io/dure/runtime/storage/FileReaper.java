@@ -13,6 +13,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,6 +91,7 @@ public final class FileReaper {
       synchronized (request.owner()) {
         if (request.owner().isStopped || !request.paths().hasNext()) {
           requests.remove();
+          request.owner().pending.decrementAndGet();
           return;
         }
         String path = request.paths().next();
@@ -110,6 +112,7 @@ public final class FileReaper {
   }
 
   private final class OfLog implements FileRemover {
+    private final AtomicInteger pending = new AtomicInteger();
     private boolean isStopped;
     private long hidden;
 
@@ -135,6 +138,7 @@ public final class FileReaper {
 
     @Override
     public void removeLater(Stream<String> paths) {
+      pending.incrementAndGet();
       requests.add(new Request(this, paths.iterator()));
       startIfIdle();
     }
@@ -158,7 +162,13 @@ public final class FileReaper {
 
     @Override
     public void close(DiskFile file) {
-      background.submit(file::close, loop, () -> {});
+      pending.incrementAndGet();
+      background.submit(file::close, loop, pending::decrementAndGet);
+    }
+
+    @Override
+    public boolean isIdle() {
+      return pending.get() == 0;
     }
 
     @Override

@@ -1,11 +1,11 @@
 package io.dure.log.compaction;
 
+import io.dure.base.DiskException;
 import io.dure.log.producer.TransactionScan;
 import io.dure.log.segment.AbortedTxn;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -14,11 +14,13 @@ import java.util.Optional;
  * of later ones. Confined to one thread at a time.
  */
 final class AbortedTransactions implements AutoCloseable {
-  private final ArrayDeque<Compaction.AbortedScan> indexes;
+  private final ArrayDeque<Compaction.Aborted> indexes;
   private final long end;
   private final int runRows;
   private final SortedRuns sorted;
-  private long nextMarker;
+  private final ArrayList<AbortedTxn> run = new ArrayList<>();
+  private long count;
+  private Optional<Compaction.Aborted> corrupt = Optional.empty();
 
   AbortedTransactions(Compaction.Start start) {
     this.indexes = new ArrayDeque<>(start.aborted());
@@ -31,29 +33,46 @@ final class AbortedTransactions implements AutoCloseable {
     return indexes.isEmpty();
   }
 
-  /** Loads further transactions, and returns the {@linkplain Compaction#STEP_COST cost}. */
+  Optional<Compaction.Aborted> corrupt() {
+    return corrupt;
+  }
+
+  /** Loads the next index, and returns the {@linkplain Compaction#STEP_COST cost}. */
   long load() {
-    List<AbortedTxn> run = new ArrayList<>();
-    indexes
-        .element()
-        .scan(
-            nextMarker,
-            next -> {
-              run.add(next);
-              return run.size() < runRows && next.lastStable() < end;
-            });
-    if (!run.isEmpty() && run.getLast().lastStable() >= end) {
-      indexes.clear();
-    } else if (run.size() < runRows) {
-      indexes.remove();
-    } else {
-      nextMarker = run.getLast().lastOffset() + 1;
+    long countBefore = count;
+    Compaction.Aborted index = indexes.remove();
+    try {
+      index.view().scan(0, this::add);
+    } catch (DiskException e) {
+      if (!e.isCorrupt()) {
+        throw e;
+      }
+      corrupt = Optional.of(index);
     }
+    endRun();
+    return (count - countBefore) * Compaction.RECORD_COST;
+  }
+
+  /** Returns whether a transaction that is aborted later can have records in the sources. */
+  private boolean add(AbortedTxn aborted) {
+    count++;
+    run.add(aborted);
+    if (run.size() == runRows) {
+      endRun();
+    }
+    if (aborted.lastStable() >= end) {
+      indexes.clear();
+      return false;
+    }
+    return true;
+  }
+
+  private void endRun() {
     run.sort(Comparator.comparingLong(AbortedTxn::firstOffset));
     run.forEach(
         it -> sorted.add(it.firstOffset(), it.lastOffset(), it.lastStable(), it.producerId()));
-
-    return run.size() * Compaction.RECORD_COST;
+    run.clear();
+    run.trimToSize();
   }
 
   /** Starts a scan, which may begin at any batch but must not skip one afterwards. */

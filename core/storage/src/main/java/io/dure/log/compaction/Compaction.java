@@ -8,7 +8,7 @@ import io.dure.log.format.BatchRecords;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.format.UnreadableBatch;
 import io.dure.log.producer.RememberedBatches;
-import io.dure.log.segment.AbortedTxn;
+import io.dure.log.segment.AbortedView;
 import io.dure.log.segment.Segment;
 import io.dure.log.settings.LogSettings;
 import java.nio.ByteBuffer;
@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * A single compaction of a log. It finds the superseded records ({@link KeySearch}), and then
@@ -48,10 +47,12 @@ public final class Compaction {
     }
   }
 
-  /** Reads an index of aborted transactions in the order of their markers, on any thread. */
-  public interface AbortedScan {
-    void scan(long fromMarker, Predicate<AbortedTxn> continues);
-  }
+  /**
+   * The aborted transactions of a segment as of the start of the compaction.
+   *
+   * @param changes the value of {@link Segment#changes} at that time
+   */
+  public record Aborted(Segment segment, long changes, AbortedView view) {}
 
   /** Adjacent segments that are merged into one. */
   public record Group(List<Source> sources) {
@@ -77,7 +78,7 @@ public final class Compaction {
       List<Source> sources,
       long cleanedEnd,
       EpochHistory history,
-      List<AbortedScan> aborted,
+      List<Aborted> aborted,
       Map<Long, RememberedBatches> producers,
       long wallMs,
       CompactionLimits limits,
@@ -133,7 +134,7 @@ public final class Compaction {
   }
 
   private void search() {
-    for (long cost = 0; cost < STEP_COST && !search.isDone(); ) {
+    for (long cost = 0; cost < STEP_COST && !search.isDone() && !isDone(); ) {
       cost += aborted.isLoaded() ? search.advance(firstBase) : aborted.load();
     }
   }
@@ -215,7 +216,7 @@ public final class Compaction {
 
   /** Returns whether the compaction has ended. It must then be {@linkplain #close closed}. */
   public boolean isDone() {
-    return stopped || failure.isPresent() || isComplete();
+    return stopped || failure.isPresent() || corruptIndex().isPresent() || isComplete();
   }
 
   /**
@@ -237,6 +238,11 @@ public final class Compaction {
    */
   public Optional<UnreadableBatch> unreadable() {
     return search.unreadable();
+  }
+
+  /** Returns the index that has ended the compaction, because it is corrupt or has changed. */
+  public Optional<Aborted> corruptIndex() {
+    return aborted.corrupt();
   }
 
   /** Returns whether all groups have been processed. */

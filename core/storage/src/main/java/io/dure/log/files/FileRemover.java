@@ -28,6 +28,9 @@ public interface FileRemover {
   /** Closes a file, which frees its blocks if it has been removed. */
   void close(DiskFile file);
 
+  /** Returns whether all requested removals and closes have ended. */
+  boolean isIdle();
+
   /** Leaves the queued files to the next recovery, because another log may get the directory. */
   void stop();
 
@@ -45,6 +48,11 @@ public interface FileRemover {
 
     @Override
     public void removeQueued() {}
+
+    @Override
+    public boolean isIdle() {
+      return true;
+    }
 
     @Override
     public void close(DiskFile file) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Open files that are no longer used by any segment, usually because of deletion, truncation or
@@ -44,6 +45,11 @@ public final class DeletedFiles {
     fresh.forEach(file -> held.add(new Held(file, nowMs + HELD_MS)));
     fresh.clear();
     return expired;
+  }
+
+  /** Returns whether a file that is not pinned waits to be closed. */
+  public boolean isDelaying(Predicate<DiskFile> isPinned) {
+    return !Stream.concat(fresh.stream(), held.stream().map(Held::file)).allMatch(isPinned);
   }
 
   public boolean isEmpty() {

@@ -51,6 +51,7 @@ final class CompactedCluster {
               Modified.of(settings)
                   .with(StorageKeys.COMPACTION_CHECK_MS, 100L)
                   .with(StorageKeys.SCRUB_INTERVAL_MS, 5_000L)
+                  .with(StorageKeys.DISK_RESERVE_BYTES, 50_000L)
                   .get())
           .startAll();
   final SimClient client = new SimClient(nodes);

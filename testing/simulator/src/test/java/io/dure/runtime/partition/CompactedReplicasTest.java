@@ -16,7 +16,9 @@ import io.dure.runtime.partition.repair.RepairRequests;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.sim.DiskCopy;
+import io.dure.sim.DiskCost;
 import io.dure.sim.SimDisk;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -343,5 +345,36 @@ class CompactedReplicasTest {
     cluster.nodes.runForMs(3_000);
     assertThat(compactor.backlog()).isEqualTo(CompactionBacklog.NONE);
     assertThat(cluster.log(ONE).sizeBytes()).isLessThan(20_000);
+  }
+
+  @Test
+  @Tag("slow")
+  void compactionOnANearlyFullDiskWaitsForReplacedFiles() {
+    var cluster = new CompactedCluster("orders");
+    cluster.setCleanerBackoffMs(3_600_000);
+    cluster.setTopicConfig("segment.bytes", Integer.toString(1 << 20));
+    for (int i = 0; i < 5; i++) {
+      cluster.put("large " + i, "x".repeat(900_000));
+      cluster.put("small", "value " + i);
+    }
+    long end = cluster.log(ONE).endOffset();
+    cluster.commitTransactionsFor(2);
+    SimDisk disk = cluster.nodes.disk(ONE);
+    disk.capacity(disk.usedBytes() + (2 << 20));
+    var addedBytes = new AtomicLong();
+    disk.setMeter(
+        (cost, _, amount) -> addedBytes.addAndGet(cost == DiskCost.USED_BYTES ? amount : 0));
+    cluster.nodes.runForMs(1_000);
+
+    cluster.setCleanerBackoffMs(100);
+    cluster.nodes.runUntil(
+        "the log is compacted",
+        90_000,
+        () -> {
+          assertThat(addedBytes).hasValueLessThan(3 << 19);
+          return cluster.log(ONE).cleanedEnd() >= end;
+        });
+
+    cluster.assertServesCommittedValues(ONE);
   }
 }

@@ -24,6 +24,16 @@ final class CompactionRun {
   /** The pause after each step. It limits the share of disk bandwidth used by compaction. */
   static final long PAUSE_MS = 5;
 
+  private static final long FREED_CHECK_MS = 50;
+
+  /**
+   * The disk space of a run.
+   *
+   * @param claimedBytes its claim, which it releases once the replaced files are freed
+   * @param groupBytes the part of the claim that the next segment may need
+   */
+  record Space(long claimedBytes, long groupBytes) {}
+
   enum Outcome {
     COMPLETED,
     /** The log may be compacted again at the next check. */
@@ -35,13 +45,22 @@ final class CompactionRun {
   private final LoopContext context;
   private final ReplicaHost host;
   private final Compaction compaction;
+  private final Space space;
   private final Consumer<Outcome> done;
 
+  /** The size of the new segments whose sources may still occupy the disk. */
+  private long addedBytes;
+
   CompactionRun(
-      LoopContext context, ReplicaHost host, Compaction compaction, Consumer<Outcome> done) {
+      LoopContext context,
+      ReplicaHost host,
+      Compaction compaction,
+      Space space,
+      Consumer<Outcome> done) {
     this.context = context;
     this.host = host;
     this.compaction = compaction;
+    this.space = space;
     this.done = done;
   }
 
@@ -50,13 +69,16 @@ final class CompactionRun {
       host.groupCommitLog().compacting(true);
       step();
     } else {
-      done.accept(Outcome.POSTPONED);
+      report(Outcome.POSTPONED);
     }
   }
 
   private void step() {
     if (host.groupCommitLog().isClosing()) {
       end(Outcome.POSTPONED);
+    } else if (addedBytes > space.claimedBytes() - space.groupBytes()) {
+      addedBytes = 0;
+      whenFreed(this::step);
     } else if (!context.diskSpace().acceptsReplication(0)) {
       postpone("the broker is short of disk space or file descriptors");
     } else {
@@ -100,6 +122,8 @@ final class CompactionRun {
 
   /** Swaps in the compacted segment. Returns false if the disk failed. */
   private boolean swap() {
+    addedBytes += compaction.written().segment().sizeBytes();
+
     // After a transient failure, the node stops and completes the swap at the next startup.
     var task = new LogFileTask(() -> host.log().swap(compaction), DiskException::isTransient);
     context.runOrStop(host.id(), task);
@@ -145,7 +169,21 @@ final class CompactionRun {
                   e.getMessage()));
           host.groupCommitLog().compacting(false);
           host.groupCommitLog().endWork();
-          done.accept(outcome);
+          report(outcome);
         });
+  }
+
+  private void report(Outcome outcome) {
+    whenFreed(() -> context.diskSpace().releaseClaim(space.claimedBytes()));
+    done.accept(outcome);
+  }
+
+  /** Runs a task once the replaced files are freed. Recent readers delay this by ten seconds. */
+  private void whenFreed(Runnable task) {
+    if (!host.groupCommitLog().isClosing() && host.log().isFreeingFiles()) {
+      context.loop().schedule(FREED_CHECK_MS, () -> whenFreed(task));
+    } else {
+      task.run();
+    }
   }
 }

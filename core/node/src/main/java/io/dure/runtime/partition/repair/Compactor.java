@@ -6,6 +6,7 @@ import io.dure.log.compaction.Compaction;
 import io.dure.log.compaction.CompactionDemand;
 import io.dure.log.compaction.CompactionLimits;
 import io.dure.rpc.CompactionBacklog;
+import io.dure.runtime.host.DeviceLoads;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.partition.api.CopiedLogs.Compactable;
 import io.dure.runtime.partition.replica.ReplicaHost;
@@ -56,6 +57,9 @@ public final class Compactor {
 
   /** The logs for which a compaction was due at the last check, and has not completed since. */
   private Map<ReplicaHost, Due> due = new LinkedHashMap<>(0);
+
+  /** The logs that wait for a load. They keep their place in the backlog. */
+  private final Set<ReplicaHost> loading = new HashSet<>(0);
 
   private boolean busy;
 
@@ -134,14 +138,18 @@ public final class Compactor {
     due = new LinkedHashMap<>(0);
     for (ReplicaHost host : List.copyOf(hosts.get())) {
       if (isEnabled(host)) {
-        long sinceMs = Optional.ofNullable(before.get(host)).map(Due::sinceMs).orElse(nowMs);
+        Optional<Due> known = Optional.ofNullable(before.get(host));
+        long sinceMs = known.map(Due::sinceMs).orElse(nowMs);
         tryRead(host, () -> demand(host, wallMs))
+            .flatMap(demand -> demand)
+            .or(() -> known.map(Due::demand))
             .filter(demand -> demand.priority() > 0)
             .ifPresent(demand -> due.put(host, new Due(demand, sinceMs)));
       }
     }
     if (!busy) {
       due.entrySet().stream()
+          .filter(it -> !loading.contains(it.getKey()) && !it.getKey().isClosed())
           .filter(it -> isCompactable(it.getKey()) && hasSpace(it.getValue()))
           .max(Comparator.comparingDouble(it -> it.getValue().demand().priority()))
           .ifPresent(best -> queryReplicas(best.getKey()));
@@ -181,7 +189,7 @@ public final class Compactor {
         cleanedByOthers -> {
           busy = false;
           if (!host.isClosed() && isCompactable(host)) {
-            tryRead(host, () -> prepare(host, cleanedByOthers))
+            readLoaded(host, () -> prepare(host, cleanedByOthers), this::checkSoon)
                 .flatMap(run -> run)
                 .ifPresent(CompactionRun::begin);
           }
@@ -197,20 +205,49 @@ public final class Compactor {
     return isEnabled(host) && !uncompactable.contains(host);
   }
 
-  private CompactionDemand demand(ReplicaHost host, long wallMs) {
+  /** Rolls the log if necessary. Returns empty while the times of its segments are being loaded. */
+  private Optional<CompactionDemand> demand(ReplicaHost host, long wallMs) {
     host.groupCommitLog().rollIfOld(wallMs);
     if (host.partition().isInternal()) {
       host.groupCommitLog().rollIfDoubled();
     }
-    CompactionDemand demand = host.log().compactionDemand(limit(host), wallMs);
+    Optional<CompactionDemand> demand =
+        loading.contains(host) ? Optional.empty() : loadDemand(host);
     Long requestedEnd = requestedEnds.get(host);
     if (requestedEnd == null || requestedEnd > limit(host)) {
       return demand;
     }
     host.groupCommitLog().rollIfActive(requestedEnd - 1);
     // Use the lowest priority, because the records may be too recent to be compacted yet.
-    return new CompactionDemand(
-        Math.max(demand.priority(), Double.MIN_VALUE), demand.dirtyBytes(), demand.groupBytes());
+    return demand.map(it ->
+        new CompactionDemand(
+            Math.max(it.priority(), Double.MIN_VALUE), it.dirtyBytes(), it.groupBytes()));
+  }
+
+  private Optional<CompactionDemand> loadDemand(ReplicaHost host) {
+    return readLoaded(
+        host,
+        () -> host.log().compactionDemand(limit(host), context.clock().plausibleWallMs()),
+        () -> loadDemand(host).filter(it -> it.priority() > 0).ifPresent(_ -> checkSoon()));
+  }
+
+  /** Like {@link #tryRead}, but also returns empty if {@code retry} will run after a load. */
+  private <T> Optional<T> readLoaded(ReplicaHost host, Supplier<T> read, Runnable retry) {
+    DeviceLoads loads = host.groupCommitLog().loads();
+    Optional<Optional<T>> result = tryRead(host, () -> loads.attempt(read));
+    if (result.filter(Optional::isEmpty).isPresent() && loading.add(host)) {
+      loads.afterLoad(() -> {
+        loading.remove(host);
+        if (!host.groupCommitLog().isClosing()) {
+          retry.run();
+        }
+      });
+    }
+    return result.flatMap(value -> value);
+  }
+
+  private void checkSoon() {
+    earlyCheckMs = Math.min(earlyCheckMs, context.clock().nowMs() + CompactionRun.PAUSE_MS);
   }
 
   /**
@@ -230,7 +267,8 @@ public final class Compactor {
 
   private Optional<CompactionRun> prepare(ReplicaHost host, long cleanedByOthers) {
     long wallMs = context.clock().plausibleWallMs();
-    long spaceBytes = spaceFor(host, host.log().compactionDemand(limit(host), wallMs));
+    CompactionDemand demand = host.log().compactionDemand(limit(host), wallMs);
+    long spaceBytes = spaceFor(host, demand);
     var limits =
         CompactionLimits.of(
             context.memory().heapBytes() / HEAP_DIVISOR / context.loopCount(), spaceBytes);
@@ -245,10 +283,8 @@ public final class Compactor {
             context,
             host,
             compaction.get(),
-            outcome -> {
-              context.diskSpace().releaseClaim(spaceBytes);
-              onEnded(host, outcome);
-            }));
+            new CompactionRun.Space(spaceBytes, demand.groupBytes()),
+            outcome -> onEnded(host, outcome)));
   }
 
   /**
@@ -267,7 +303,7 @@ public final class Compactor {
       case COMPLETED -> {
         due.remove(host);
         // Another log may need compaction, or this log may need another pass.
-        earlyCheckMs = context.clock().nowMs() + CompactionRun.PAUSE_MS;
+        checkSoon();
       }
       case POSTPONED -> checkedMs = context.clock().nowMs();
       case FAILED -> uncompactable.add(host);

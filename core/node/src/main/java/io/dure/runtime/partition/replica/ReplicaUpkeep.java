@@ -22,7 +22,9 @@ public record ReplicaUpkeep(ReplicaHost host) {
 
   /** Returns true if this idle replica is due for a tick. */
   public boolean isTickDue(long nowMs) {
-    return host.activity().isTickDue(nowMs) || host.start().isRetentionDue(nowMs);
+    return host.activity().isTickDue(nowMs)
+        || host.start().isRetentionDue(nowMs)
+        || host.log().isFreeingFiles();
   }
 
   /**
