@@ -362,8 +362,8 @@ class CompactedReplicasTest {
     SimDisk disk = cluster.nodes.disk(ONE);
     disk.capacity(disk.usedBytes() + (2 << 20));
     var addedBytes = new AtomicLong();
-    disk.setMeter(
-        (cost, _, amount) -> addedBytes.addAndGet(cost == DiskCost.USED_BYTES ? amount : 0));
+    disk.setMeter((cost, _, amount) ->
+        addedBytes.updateAndGet(it -> cost == DiskCost.USED_BYTES ? Math.max(0, it + amount) : it));
     cluster.nodes.runForMs(1_000);
 
     cluster.setCleanerBackoffMs(100);
