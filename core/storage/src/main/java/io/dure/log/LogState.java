@@ -195,6 +195,7 @@ public final class LogState {
     clearRecent();
     active().writeIndexes();
     producers.pack();
+    snapshots.releaseMemory(segments.size());
   }
 
   LogSettings settings() {

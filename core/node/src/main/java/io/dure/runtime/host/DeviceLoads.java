@@ -105,6 +105,10 @@ public final class DeviceLoads {
         .ifPresentOrElse(waiters -> waiters.add(task), () -> context.loop().execute(task));
   }
 
+  boolean isIdle() {
+    return running.isEmpty() && context.clock().nowMs() >= pausedUntilMs;
+  }
+
   /** Queues each step of a load behind the work of other readers. */
   private final class Run {
     private final Load load;

@@ -39,7 +39,7 @@ public final class GroupCommitLog {
   /** Empty while no follower needs records from memory. */
   private Optional<RecentRecords> tail = Optional.empty();
 
-  /** Created on first use, because most replicas are idle followers. */
+  /** Exists only while the log is read, because most replicas are idle. */
   private @Nullable DeviceLoads loads;
 
   private int working;
@@ -287,6 +287,9 @@ public final class GroupCommitLog {
   /** Frees the disk space of deleted segments, and starts any flush that is due. */
   public void onTick(long nowMs) {
     durability.onTick(nowMs);
+    if (loads != null && loads.isIdle()) {
+      loads = null;
+    }
     if (!durability.isWorking() && !isClosing()) {
       log.takeExpiredFiles(nowMs).forEach(log.files().remover()::close);
     }

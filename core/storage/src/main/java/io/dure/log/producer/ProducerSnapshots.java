@@ -58,6 +58,13 @@ public final class ProducerSnapshots {
     return ends;
   }
 
+  /** Frees the list of an idle log, unless its directory would be expensive to list again. */
+  public void releaseMemory(int segments) {
+    if (segments == 1) {
+      ends = null;
+    }
+  }
+
   private Stream<String> paths(long end) {
     return Stream.of(name(end, SUFFIX), name(end, COPY_SUFFIX));
   }

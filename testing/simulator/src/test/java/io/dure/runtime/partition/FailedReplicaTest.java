@@ -6,7 +6,6 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.Failure;
-import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimClient.Pending;
 import io.dure.sim.SimCluster;
@@ -162,10 +161,16 @@ class FailedReplicaTest {
                 1,
                 3,
                 Map.of(
-                    "cleanup.policy", Optional.of("compact"),
-                    "internal.segment.bytes", Optional.of("200"),
-                    "min.cleanable.dirty.ratio", Optional.of("0"),
-                    "min.compaction.lag.ms", Optional.of("60000"))),
+                    "cleanup.policy",
+                    Optional.of("compact"),
+                    "internal.segment.bytes",
+                    Optional.of("200"),
+                    "min.cleanable.dirty.ratio",
+                    Optional.of("0"),
+                    "max.compaction.lag.ms",
+                    Optional.of("600000"),
+                    "min.compaction.lag.ms",
+                    Optional.of("60000"))),
             0);
     PartitionId other = new PartitionId(client.createTopic("u", 1, 3), 0);
     for (int i = 0; i < 5; i++) {
@@ -188,8 +193,13 @@ class FailedReplicaTest {
   @Test
   @Tag("slow")
   void replicaCorruptAtTruncationPointReplicatesLogAgain() {
-    // An idle log discards the positions of its appends.
-    assertCorruptLogIsReplicatedAgain(1, _ -> cluster.runForMs(2 * NodeSettings.IDLE_MS));
+    // A restart discards the positions of the appends, so the truncation must find its own.
+    assertCorruptLogIsReplicatedAgain(
+        1,
+        node -> {
+          cluster.kill(node);
+          cluster.start(node);
+        });
   }
 
   @Test
