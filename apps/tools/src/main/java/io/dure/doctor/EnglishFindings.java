@@ -312,6 +312,10 @@ final class EnglishFindings {
               "Delete unused groups, topics, or ACLs, and check for a client that keeps"
                   + " creating group IDs or transactional IDs. Otherwise, increase the heap of"
                   + " every broker with -Xmx in DURE_JVM_OPTS: see docs/sizing.md.");
+      case TOO_MANY_SEGMENTS ->
+          new FindingText(
+              "Broker {broker} has so many segments that it is using {percent}% of the {mib} MiB of heap reserved for {share}.",
+              "Increase segment.bytes and segment.ms of the topics with many small segments, or increase the heap with -Xmx in DURE_JVM_OPTS: see docs/sizing.md.");
       case MEMORY_BUSY ->
           new FindingText(
               "Broker {broker} is using {percent}% of the {mib} MiB of heap reserved for"

@@ -68,6 +68,7 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     CLIENT_THROTTLED,
     MEMORY_NEARLY_FULL,
     MEMORY_BUSY,
+    TOO_MANY_SEGMENTS,
     COMPACTION_FAILED,
     COMPACTION_LACKS_SPACE,
     COMPACTION_BEHIND,

@@ -272,6 +272,10 @@ final class KoreanFindings {
               "더 이상 필요 없는 그룹, 토픽, ACL을 삭제하고, 그룹 ID나 트랜잭션 ID를 계속"
                   + " 만드는 클라이언트가 있는지 확인하세요. 그래도 부족하면 DURE_JVM_OPTS의"
                   + " -Xmx로 모든 브로커의 힙을 늘리세요. docs/sizing.md를 참고하세요.");
+      case TOO_MANY_SEGMENTS ->
+          new FindingText(
+              "{broker}번 브로커의 세그먼트가 너무 많아 {share}에 배정된 힙 {mib} MiB 중 {percent}%를 사용합니다.",
+              "작은 세그먼트가 많은 토픽의 segment.bytes와 segment.ms를 늘리거나, DURE_JVM_OPTS의 -Xmx로 힙을 늘리세요.");
       case MEMORY_BUSY ->
           new FindingText(
               "{broker}번 브로커가 {share}에 배정된 힙 {mib} MiB 중"

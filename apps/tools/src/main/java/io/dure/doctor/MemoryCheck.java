@@ -46,9 +46,12 @@ final class MemoryCheck {
 
   private static Finding finding(int broker, MemoryUse use, long percent) {
     boolean rejects = rejectsWhenFull(use.budget());
+    // The cache of index pages leaves a part of its budget free, so only segments can fill it.
+    boolean hasManySegments = use.budget() == Budget.INDEXES;
+    Code other = hasManySegments ? Code.TOO_MANY_SEGMENTS : Code.MEMORY_BUSY;
     return Finding.of(
-        rejects ? Code.MEMORY_NEARLY_FULL : Code.MEMORY_BUSY,
-        rejects ? Severity.MEDIUM : Severity.LOW,
+        rejects ? Code.MEMORY_NEARLY_FULL : other,
+        rejects || hasManySegments ? Severity.MEDIUM : Severity.LOW,
         "broker",
         String.valueOf(broker),
         "share",

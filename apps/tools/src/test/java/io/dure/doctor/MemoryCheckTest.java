@@ -46,4 +46,12 @@ class MemoryCheckTest {
     assertThat(finding.severity()).isEqualTo(Finding.Severity.LOW);
     assertThat(FindingTexts.ENGLISH.description(finding)).contains("7 rejections and 5 evictions");
   }
+
+  @Test
+  void fullBudgetOfIndexesIsAttributedToSegments() {
+    assertThat(findings(Budget.INDEXES, 75)).isEmpty();
+    assertThat(findings(Budget.INDEXES, 95))
+        .map(Finding::code)
+        .containsExactly(Finding.Code.TOO_MANY_SEGMENTS);
+  }
 }
