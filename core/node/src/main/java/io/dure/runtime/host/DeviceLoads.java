@@ -127,7 +127,7 @@ public final class DeviceLoads {
       if (isUrgent) {
         threads.submitFirst(step, context.loop(), this::onStep);
       } else {
-        threads.submit(step, context.loop(), this::onStep);
+        threads.submit(step, context.loop(), () -> context.loop().runPaced(this::onStep));
       }
     }
 

@@ -31,6 +31,12 @@ public final class EventLoop implements Loop, AutoCloseable {
    */
   private static final int TASKS_PER_TURN = 4096;
 
+  /** The time after which a turn starts no more paced tasks, and likewise self-posted ones. */
+  static final long SLICE_MS = 5;
+
+  /** Most self-posted tasks are too short to read the clock for each. */
+  private static final int TASKS_PER_CLOCK_READ = 32;
+
   private static final long MAX_WAIT_MS = 1_000;
 
   private record Timer(long dueMs, long order, Runnable task) implements Comparable<Timer> {
@@ -61,6 +67,12 @@ public final class EventLoop implements Loop, AutoCloseable {
   private ArrayList<Runnable> runningEndTasks = new ArrayList<>();
   private final TreeSet<Timer> timers = new TreeSet<>();
   private long timerOrder;
+
+  /** Bounded by the accepted requests, like the tasks that loops post to each other. */
+  private final ArrayDeque<Runnable> pacedTasks = new ArrayDeque<>();
+
+  private boolean hasPacedSlice;
+  private long pacedUntilMs;
 
   public EventLoop(String name, IoSource io, Clock clock, FatalHandler fatal) {
     this.io = io;
@@ -124,6 +136,27 @@ public final class EventLoop implements Loop, AutoCloseable {
   }
 
   @Override
+  public void runPaced(Runnable task) {
+    if (!isCurrent()) {
+      execute(() -> runPaced(task));
+    } else if (pacedTasks.isEmpty() && tryUsePacedSlice()) {
+      task.run();
+    } else {
+      pacedTasks.add(task);
+    }
+  }
+
+  /** Returns whether a paced task may start. The first one of a turn always may. */
+  private boolean tryUsePacedSlice() {
+    long nowMs = clock.nowMs();
+    if (!hasPacedSlice) {
+      hasPacedSlice = true;
+      pacedUntilMs = nowMs + SLICE_MS;
+    }
+    return nowMs < pacedUntilMs;
+  }
+
+  @Override
   public void atTurnEnd(Runnable task) {
     turnEndTasks.add(task);
   }
@@ -176,7 +209,9 @@ public final class EventLoop implements Loop, AutoCloseable {
 
   private boolean turn() {
     io.flush();
-    io.poll(ownTasks.isEmpty() && turnEndTasks.isEmpty() ? preparePoll() : 0);
+    hasPacedSlice = false;
+    boolean isIdle = ownTasks.isEmpty() && turnEndTasks.isEmpty() && pacedTasks.isEmpty();
+    io.poll(isIdle ? preparePoll() : 0);
     lock.lock();
     try {
       asleep = false;
@@ -226,8 +261,19 @@ public final class EventLoop implements Loop, AutoCloseable {
     for (Runnable task = taken.poll(); task != null; task = taken.poll()) {
       task.run();
     }
-    for (int i = 0; i < TASKS_PER_TURN && !ownTasks.isEmpty(); i++) {
+    while (!pacedTasks.isEmpty() && tryUsePacedSlice()) {
+      pacedTasks.remove().run();
+    }
+    long untilMs = Long.MAX_VALUE;
+    for (int i = 1; i <= TASKS_PER_TURN && !ownTasks.isEmpty(); i++) {
       ownTasks.remove().run();
+      if (i % TASKS_PER_CLOCK_READ == 0) {
+        long nowMs = clock.nowMs();
+        untilMs = Math.min(untilMs, nowMs + SLICE_MS);
+        if (nowMs >= untilMs) {
+          break;
+        }
+      }
     }
   }
 

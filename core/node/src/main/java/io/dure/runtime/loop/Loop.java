@@ -49,6 +49,15 @@ public interface Loop extends Executor {
   }
 
   /**
+   * Like {@link #run}, for work of which one request can cause thousands of pieces. A turn spends a
+   * limited time on these tasks, and leaves the rest to the next turns. They keep their order, but
+   * other tasks may overtake them.
+   */
+  default void runPaced(Runnable task) {
+    run(task);
+  }
+
+  /**
    * Passes {@code outcome} to {@code done} on {@code caller}, immediately if {@code caller} is the
    * current thread's event loop.
    */

@@ -347,6 +347,11 @@ public final class PartitionRouter implements Partitions {
   @Override
   public void read(
       PartitionId partition, ReadRequest request, Executor caller, Consumer<ReadOutcome> done) {
+    ownerOf(partition).loop().runPaced(() -> readNow(partition, request, caller, done));
+  }
+
+  private void readNow(
+      PartitionId partition, ReadRequest request, Executor caller, Consumer<ReadOutcome> done) {
 
     onServedReplica(
         partition,
@@ -360,7 +365,7 @@ public final class PartitionRouter implements Partitions {
                     // The replica is looked up again, because it may be closed during the load.
                     host.groupCommitLog()
                         .loads()
-                        .afterLoad(() -> read(partition, request, caller, done));
+                        .afterLoad(() -> readNow(partition, request, caller, done));
                   } else {
                     Loop.reply(caller, done, outcome);
                   }
@@ -426,15 +431,20 @@ public final class PartitionRouter implements Partitions {
       int leaderEpoch,
       Executor caller,
       Consumer<LocateOutcome> done) {
-
-    onServedReplica(
-        partition,
-        (loop, host) ->
-            new OffsetLookup(host, what, leaderEpoch, outcome -> Loop.reply(caller, done, outcome))
-                .run(),
+    Runnable lookup =
         () ->
-            Loop.reply(
-                caller, done, new LocateOutcome.Rejected(absent(partition), leaderOf(partition))));
+            onServedReplica(
+                partition,
+                (loop, host) ->
+                    new OffsetLookup(
+                            host, what, leaderEpoch, outcome -> Loop.reply(caller, done, outcome))
+                        .run(),
+                () ->
+                    Loop.reply(
+                        caller,
+                        done,
+                        new LocateOutcome.Rejected(absent(partition), leaderOf(partition))));
+    ownerOf(partition).loop().runPaced(lookup);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.dure.runtime.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.dure.base.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -182,5 +184,38 @@ class EventLoopTest {
 
     assertThat(later.await(5, TimeUnit.SECONDS)).isTrue();
     assertThat(fired).hasValue(0);
+  }
+
+  @Test
+  void pacedTasksKeepTheirOrderAndYieldAfterEachSlice() throws InterruptedException {
+    var nowMs = new AtomicLong();
+    var clock =
+        new Clock() {
+          @Override
+          public long nowMs() {
+            return nowMs.get();
+          }
+
+          @Override
+          public long wallMs() {
+            return 0;
+          }
+        };
+    List<String> order = new CopyOnWriteArrayList<>();
+    var done = new CountDownLatch(1);
+    try (var paced = new EventLoop("paced", io, clock, (reason, _) -> fatal.add(reason))) {
+      for (String name : List.of("a", "b", "c", "d", "e")) {
+        paced.runPaced(() -> {
+          nowMs.addAndGet(EventLoop.SLICE_MS - 1);
+          order.add(name + paced.turns());
+        });
+      }
+      paced.execute(() -> order.add("write" + paced.turns()));
+      paced.runPaced(done::countDown);
+      paced.start();
+
+      assertThat(done.await(1, TimeUnit.MINUTES)).isTrue();
+    }
+    assertThat(order).containsExactly("a0", "b0", "write0", "c1", "d1", "e2");
   }
 }
