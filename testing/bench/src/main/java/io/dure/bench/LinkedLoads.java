@@ -98,19 +98,22 @@ record LinkedLoads(Cluster cluster, LinkedTopic topic) {
     long signalNs = System.nanoTime();
     topic.stop();
     var figures = new Figures().put("shutdown s", secondsSince(signalNs));
-    figures.put("after SIGTERM s", secondsUntilServing());
+    start("after SIGTERM", figures);
     write(BATCHES_BEFORE_KILL);
     cluster.killAll();
-    return figures.put("after kill -9 s", secondsUntilServing());
+    return start("after kill -9", figures);
   }
 
-  private double secondsUntilServing() throws Exception {
+  private Figures start(String name, Figures figures) throws Exception {
     long launchNs = topic.startCold();
+    figures.put(name + ": end offsets s", secondsSince(launchNs));
     write(1);
     try (Wire wire = cluster.connect(1)) {
       fetch(wire, topic.partitions() - 1, topic.records() / 3);
     }
-    return secondsSince(launchNs);
+    return figures
+        .put(name + ": written s", secondsSince(launchNs))
+        .put(name + ": CPU s", ProcStat.cpuSeconds(cluster.pids()));
   }
 
   private void write(int batches) throws IOException {
