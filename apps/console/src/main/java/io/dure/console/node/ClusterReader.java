@@ -43,6 +43,12 @@ public final class ClusterReader {
 
   private static final int MAX_PARTITIONS_PER_LOOKUP = 1_000;
 
+  /**
+   * A lookup by time may read from the device. In small requests, slow lookups still finish, and a
+   * timeout leaves little abandoned work in front of other readers.
+   */
+  private static final int MAX_PARTITIONS_PER_TIME_LOOKUP = 50;
+
   private final NodeView nodeView;
   private final ClusterClient client;
 
@@ -58,11 +64,12 @@ public final class ClusterReader {
   public Map<TopicPartition, Long> offsets(
       Collection<TopicPartition> partitions, long timestampMs) {
     Map<TopicPartition, Long> offsets = new HashMap<>();
+    int most = timestampMs < 0 ? MAX_PARTITIONS_PER_LOOKUP : MAX_PARTITIONS_PER_TIME_LOOKUP;
     PeerConsoles.byLeader(nodeView, partitions)
         .forEach((leader, led) -> {
           try {
-            for (int i = 0; i < led.size(); i += MAX_PARTITIONS_PER_LOOKUP) {
-              var batch = led.subList(i, Math.min(led.size(), i + MAX_PARTITIONS_PER_LOOKUP));
+            for (int i = 0; i < led.size(); i += most) {
+              var batch = led.subList(i, Math.min(led.size(), i + most));
               offsets.putAll(lookUp(leader, batch, timestampMs));
             }
           } catch (Rejected _) {
