@@ -445,7 +445,7 @@ public final class PartitionLog implements AutoCloseable {
   /**
    * Hides the records before {@code offset}, which may be inside a batch (retention,
    * DeleteRecords). Returns immediately; subsequent flushes make the change durable and free the
-   * disk space. See {@link #isStartPending}.
+   * disk space. See {@link #isRecoveryPointDue}.
    */
   public void moveStart(long offset) {
     truncation().moveStart(offset);
@@ -462,11 +462,11 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   /**
-   * Returns whether a flush is due because the start offset has moved, even if nothing was
-   * appended.
+   * Returns whether a flush is due because the start offset has moved or a segment was rolled, even
+   * if nothing was appended.
    */
-  public boolean isStartPending() {
-    return points.isStartPending();
+  public boolean isRecoveryPointDue() {
+    return points.isRecoveryPointDue();
   }
 
   /**

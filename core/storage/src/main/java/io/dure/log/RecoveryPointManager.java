@@ -155,6 +155,7 @@ final class RecoveryPointManager {
             epochsVersion);
     long end = logState.history().end();
     if (!recoveryPointRequested
+        && !hasRolled()
         && bytesSince()
             < logState.settings().checkpointBytes()
                 * (1L + logState.segments.size() / SEGMENTS_PER_INTERVAL)) {
@@ -293,12 +294,17 @@ final class RecoveryPointManager {
     return durableStart;
   }
 
+  /** See {@link PartitionLog#isRecoveryPointDue}. */
+  boolean isRecoveryPointDue() {
+    return startPending || hasRolled();
+  }
+
   /**
-   * Returns whether a flush is due because the start offset has moved, even if nothing was
-   * appended.
+   * Returns whether a segment is closed that the recovery point does not list as such. It cannot be
+   * compacted yet.
    */
-  boolean isStartPending() {
-    return startPending;
+  private boolean hasRolled() {
+    return lastBase() < logState.active().base();
   }
 
   /**
@@ -415,7 +421,7 @@ final class RecoveryPointManager {
   /** Flushes everything and moves the recovery point to the end. */
   void finishSync() {
     if (last.end() < logState.history().end()
-        || isStartPending()
+        || isRecoveryPointDue()
         || !last.closed().equals(closedBefore(lastBase()))) {
       logState.active().finish(logState.settings());
       flushSync();

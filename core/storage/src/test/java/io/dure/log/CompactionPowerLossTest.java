@@ -187,7 +187,7 @@ class CompactionPowerLossTest {
     private void moveStart() {
       long start = log.startOffset();
       log.moveStart(start + rng.below((int) Math.max(1, (flushedEnd - start) / 3 + 1)));
-      for (int i = 0; i < 4 && log.isStartPending(); i++) {
+      for (int i = 0; i < 4 && log.isRecoveryPointDue(); i++) {
         flush();
       }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.Disk;
 import io.dure.base.DiskFile;
 import io.dure.log.format.BatchBuilder;
+import io.dure.log.format.LogFixture;
 import io.dure.log.settings.LogSettings;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
@@ -46,5 +47,24 @@ class RecoveryReadsTest {
           return result instanceof DiskFile file ? countingReads(DiskFile.class, file) : result;
         };
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  @Test
+  void idleLogRequestsFlushesUntilTheRecoveryPointHasItsLastRoll() {
+    var idleDisk = new SimDisk(new SimRng(2));
+    PartitionLog idle = PartitionLog.open(idleDisk, "idle-0", LogSettings.DEFAULT);
+    idle.appendAsLeader(LogFixture.batch(1, 10, 0), 1, 0);
+    idle.requestRecoveryPoint();
+    LogFixture.flush(idle);
+    idle.rollIfActive(0);
+    idleDisk.crashProcess();
+
+    idle = PartitionLog.open(idleDisk, "idle-0", LogSettings.DEFAULT);
+    assertThat(idle.needsFlush()).isFalse();
+    assertThat(idle.isRecoveryPointDue()).isTrue();
+    LogFixture.flush(idle);
+
+    assertThat(idle.isRecoveryPointDue()).isFalse();
+    assertThat(idle.repair().scrub(0).orElseThrow().isLast()).isFalse();
   }
 }

@@ -308,7 +308,7 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
     }
     log.flushed(ticket);
     context.recoveryBacklog().onFlushed(this);
-    if (log.isStartPending()) {
+    if (log.isRecoveryPointDue()) {
       on(new DurabilityEvent.Changed());
     }
     on(new DurabilityEvent.Flushed(ticket.generation(), ticket.end(), context.journal().newest()));

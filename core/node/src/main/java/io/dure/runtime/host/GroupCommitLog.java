@@ -143,7 +143,7 @@ public final class GroupCommitLog {
   /** Flushes the log start offset, which is not known to be durable after a restart. */
   public void makeStartDurable() {
     log.makeStartDurable();
-    if (log.isStartPending()) {
+    if (log.isRecoveryPointDue()) {
       written();
     }
   }
@@ -200,7 +200,7 @@ public final class GroupCommitLog {
 
   /** Flushes recovered records that are not known to be durable. Must be called after opening. */
   public void flushRecovered() {
-    if (log.needsFlush() || log.isStartPending()) {
+    if (log.needsFlush() || log.isRecoveryPointDue()) {
       written();
     }
   }

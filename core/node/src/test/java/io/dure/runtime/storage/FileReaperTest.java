@@ -41,7 +41,7 @@ class FileReaperTest {
   }
 
   private void makeStartDurable() {
-    while (log.isStartPending()) {
+    while (log.isRecoveryPointDue()) {
       LogFixture.flush(log);
     }
   }

@@ -200,10 +200,10 @@ class LogPowerLossTest {
       long to = start + rng.below((int) (most - start) + 1);
       log.moveStart(to);
       if (to > start && rng.below(3) == 0) {
-        for (int i = 0; i < 4 && log.isStartPending(); i++) {
+        for (int i = 0; i < 4 && log.isRecoveryPointDue(); i++) {
           flush();
         }
-        assertThat(log.isStartPending()).isFalse();
+        assertThat(log.isRecoveryPointDue()).isFalse();
         assertThat(log.durableStart()).isEqualTo(to);
       }
       start = Math.max(start, to);
