@@ -80,8 +80,7 @@ final class LoopContexts {
               directories,
               newDirectories,
               reaper,
-              new IndexCache(
-                  indexes.part("an event loop", indexes.limitBytes() / environment.loops().size())),
+              new IndexCache(indexes.limitBytes() / environment.loops().size(), indexes::add),
               new MemoryBudget(
                   LoopContext.tailLimit(environment.memory(), environment.loops().size())),
               replicationThrottle,

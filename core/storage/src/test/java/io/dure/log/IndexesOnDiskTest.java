@@ -61,7 +61,8 @@ class IndexesOnDiskTest {
   private PartitionLog open() {
     budget = new MemoryBudget(CACHE_BYTES);
     return PartitionLog.open(
-        new LogFiles(disk, "t-0", new FileRemover.Immediate(disk), new IndexCache(budget)),
+        new LogFiles(
+            disk, "t-0", new FileRemover.Immediate(disk), new IndexCache(CACHE_BYTES, budget::add)),
         settings,
         0,
         -1);

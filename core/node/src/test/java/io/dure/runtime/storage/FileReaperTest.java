@@ -8,7 +8,6 @@ import io.dure.log.format.LogFixture;
 import io.dure.log.index.IndexCache;
 import io.dure.log.index.LogFiles;
 import io.dure.log.settings.LogSettings;
-import io.dure.memory.MemoryBudget;
 import io.dure.runtime.loop.ManualFlushes;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
@@ -27,7 +26,7 @@ class FileReaperTest {
 
   private PartitionLog open() {
     return PartitionLog.open(
-        new LogFiles(disk, "t-0", reaper.forLog(), new IndexCache(MemoryBudget.unlimited())),
+        new LogFiles(disk, "t-0", reaper.forLog(), new IndexCache(1 << 20, _ -> {})),
         ONE_BATCH,
         0,
         -1);

@@ -1,12 +1,12 @@
 package io.dure.log.index;
 
-import io.dure.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.LongConsumer;
 
 /**
  * The recently used index pages of all logs of an event loop. The descriptions of their closed
@@ -21,17 +21,24 @@ public final class IndexCache {
     private final List<IndexPage> sorted = new ArrayList<>(0);
   }
 
-  private final MemoryBudget budget;
+  private final long limitBytes;
+  private final LongConsumer budget;
   private final SequencedMap<IndexPage, Pages> leastRecentFirst = new LinkedHashMap<>();
   private long pageBytes;
+  private long segmentBytes;
 
-  public IndexCache(MemoryBudget budget) {
+  /**
+   * @param budget receives each change of the used bytes
+   */
+  public IndexCache(long limitBytes, LongConsumer budget) {
+    this.limitBytes = limitBytes;
     this.budget = budget;
   }
 
   /** Counts segments that were added or, if the number is negative, removed. */
   public void addSegments(int count) {
-    budget.add((long) count * SEGMENT_BYTES);
+    segmentBytes += (long) count * SEGMENT_BYTES;
+    budget.accept((long) count * SEGMENT_BYTES);
     evict();
   }
 
@@ -60,7 +67,7 @@ public final class IndexCache {
     sorted.add(at, page);
     leastRecentFirst.putLast(page, pages);
     pageBytes += page.heapBytes();
-    budget.add(page.heapBytes());
+    budget.accept(page.heapBytes());
     evict();
   }
 
@@ -74,8 +81,10 @@ public final class IndexCache {
    * may always use a quarter.
    */
   private void evict() {
-    long quarter = budget.limitBytes() / 4;
-    while (leastRecentFirst.size() > 1 && pageBytes > quarter && budget.usedBytes() > 3 * quarter) {
+    long quarter = limitBytes / 4;
+    while (leastRecentFirst.size() > 1
+        && pageBytes > quarter
+        && pageBytes + segmentBytes > 3 * quarter) {
       Map.Entry<IndexPage, Pages> oldest = leastRecentFirst.firstEntry();
       oldest.getValue().sorted.remove(oldest.getKey());
       release(oldest.getKey());
@@ -85,6 +94,6 @@ public final class IndexCache {
   private void release(IndexPage page) {
     leastRecentFirst.remove(page);
     pageBytes -= page.heapBytes();
-    budget.release(page.heapBytes());
+    budget.accept(-page.heapBytes());
   }
 }

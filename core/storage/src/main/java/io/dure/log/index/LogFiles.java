@@ -4,7 +4,6 @@ import io.dure.base.Disk;
 import io.dure.base.DiskException;
 import io.dure.log.files.FileRemover;
 import io.dure.log.files.Loader;
-import io.dure.memory.MemoryBudget;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -42,7 +41,7 @@ public final class LogFiles {
         disk,
         directory,
         new FileRemover.Immediate(disk),
-        new IndexCache(new MemoryBudget(STANDALONE_CACHE_BYTES)));
+        new IndexCache(STANDALONE_CACHE_BYTES, _ -> {}));
   }
 
   public Disk disk() {
