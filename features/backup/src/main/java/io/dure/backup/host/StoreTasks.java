@@ -8,7 +8,6 @@ import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Loop;
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -23,7 +22,7 @@ public final class StoreTasks {
   private final Clock clock;
   private final Loop home;
 
-  private final Map<Workers.Lane, AtomicLong> laneProgressMs = new EnumMap<>(Workers.Lane.class);
+  private final Map<Workers.Lane, Progress.Time> laneProgressMs = new EnumMap<>(Workers.Lane.class);
 
   public StoreTasks(Workers workers, Clock clock, Loop home) {
     this.workers = workers;
@@ -44,10 +43,13 @@ public final class StoreTasks {
   private final class Task<T> {
     private final Workers.Lane lane;
     private final long timeoutMs;
-    private final AtomicLong laneMs;
+    private final Progress.Time laneMs;
     private final Consumer<Async<T>> onOutcome;
-    private volatile long progressMs = clock.nowMs();
-    private volatile boolean isStarted;
+    private final long submittedMs = clock.nowMs();
+
+    /** Set once the task has a thread. */
+    private final Progress.Time progressMs = new Progress.Time();
+
     private Runnable cancelTimer = () -> {};
     private Runnable cancelTask = () -> {};
     private boolean isComplete;
@@ -55,7 +57,7 @@ public final class StoreTasks {
     Task(Workers.Lane lane, long timeoutMs, Consumer<Async<T>> onOutcome) {
       this.lane = lane;
       this.timeoutMs = timeoutMs;
-      this.laneMs = laneProgressMs.computeIfAbsent(lane, _ -> new AtomicLong(progressMs));
+      this.laneMs = laneProgressMs.computeIfAbsent(lane, _ -> new Progress.Time());
       this.onOutcome = onOutcome;
     }
 
@@ -65,20 +67,20 @@ public final class StoreTasks {
           workers.submit(
               lane,
               () -> {
-                progressMs = lastProgressMs();
-                isStarted = true;
+                progressMs.set(lastProgressMs());
                 Async<T> outcome = Progress.observe(this::onProgress, task);
                 home.execute(() -> complete(outcome));
               });
     }
 
     private void onProgress() {
-      progressMs = clock.nowMs();
-      laneMs.set(progressMs);
+      long nowMs = clock.nowMs();
+      progressMs.set(nowMs);
+      laneMs.set(nowMs);
     }
 
     private long lastProgressMs() {
-      return isStarted ? progressMs : Math.max(progressMs, laneMs.get());
+      return progressMs.orElse(Math.max(submittedMs, laneMs.orElse(submittedMs)));
     }
 
     private void onTimer() {

@@ -9,6 +9,19 @@ import java.util.function.Supplier;
 public final class Progress {
   private static final ScopedValue<Runnable> LISTENER = ScopedValue.newInstance();
 
+  /** The time of the last progress, which one thread sets and another reads. */
+  public static final class Time {
+    private volatile long ms = Long.MIN_VALUE;
+
+    public void set(long nowMs) {
+      ms = nowMs;
+    }
+
+    public long orElse(long otherMs) {
+      return ms == Long.MIN_VALUE ? otherMs : ms;
+    }
+  }
+
   private Progress() {}
 
   /** Runs a task, whose progress is reported to the listener from any thread. */
