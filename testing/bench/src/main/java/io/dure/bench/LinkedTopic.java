@@ -139,7 +139,10 @@ final class LinkedTopic {
       wanted.put(new TopicPartition(NAME, i), spec.apply(i));
     }
     long[] found = new long[partitions];
-    try (Admin admin = cluster.clients().admin(Map.of("retry.backoff.max.ms", 100))) {
+    // A slow start is a result to report, so the timeout is generous.
+    Map<String, Object> settings =
+        Map.of("retry.backoff.max.ms", 100, "default.api.timeout.ms", 300_000);
+    try (Admin admin = cluster.clients().admin(settings)) {
       admin
           .listOffsets(wanted)
           .all()
