@@ -25,7 +25,7 @@ class MemoryBudgetTest {
   @Test
   void allBudgetsAndTheReplicationCacheFitTheHeap() {
     long sum = budgets.usage().stream().mapToLong(MemoryUse::limitBytes).sum();
-    assertThat(sum + HEAP / 16).isLessThan(HEAP);
+    assertThat(sum + HEAP / 32).isLessThan(HEAP);
   }
 
   @ParameterizedTest

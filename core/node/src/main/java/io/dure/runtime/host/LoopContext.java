@@ -54,11 +54,11 @@ public record LoopContext(
   private static final long TAIL_BYTES = 48L << 20;
 
   /**
-   * Returns the limit of {@link #tailBytes} for each loop. All loops together use at most one
-   * sixteenth of the heap.
+   * Returns the limit of {@link #tailBytes} for each loop. All loops together use at most 1/32 of
+   * the heap.
    */
   public static long tailLimit(MemoryBudgets budget, int loops) {
-    return Math.min(TAIL_BYTES, budget.heapBytes() / 16 / loops);
+    return Math.min(TAIL_BYTES, budget.heapBytes() / 32 / loops);
   }
 
   public Journal journal() {
