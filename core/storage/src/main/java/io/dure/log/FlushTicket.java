@@ -25,6 +25,7 @@ public final class FlushTicket {
    * The files and directories to flush.
    *
    * @param files files that stay open
+   * @param paths files that are opened one at a time, unless they have been deleted
    * @param closeAfterFlush files that are closed after they are flushed
    * @param directoryVersion the version of the directory contents that becomes durable
    * @param checkpointSequence the sequence number of the recovery point among the files, or -1
@@ -34,6 +35,7 @@ public final class FlushTicket {
   record Scope(
       Disk disk,
       List<DiskFile> files,
+      List<String> paths,
       List<DiskFile> closeAfterFlush,
       List<String> directories,
       long directoryVersion,
@@ -42,6 +44,7 @@ public final class FlushTicket {
       long epochsVersion) {
     Scope {
       files = List.copyOf(files);
+      paths = List.copyOf(paths);
       closeAfterFlush = List.copyOf(closeAfterFlush);
       directories = List.copyOf(directories);
     }
@@ -69,12 +72,21 @@ public final class FlushTicket {
     for (DiskFile file : scope.files()) {
       file.flush();
     }
+    for (String path : scope.paths()) {
+      scope.disk().openExisting(path).ifPresent(FlushTicket::flushAndClose);
+    }
     for (DiskFile file : scope.closeAfterFlush()) {
       file.flush();
       file.close();
     }
     for (String directory : scope.directories()) {
       scope.disk().flushDirectory(directory);
+    }
+  }
+
+  private static void flushAndClose(DiskFile file) {
+    try (file) {
+      file.flush();
     }
   }
 
@@ -86,6 +98,7 @@ public final class FlushTicket {
     if (scope.files().size() == 1
         && scope.files().getFirst() instanceof DirectTail tail
         && scope.epochFile().isEmpty()
+        && scope.paths().isEmpty()
         && scope.closeAfterFlush().isEmpty()
         && scope.directories().isEmpty()) {
       tail.flushAsync(durable, otherwise);

@@ -137,7 +137,7 @@ record LogAppender(
     if (logState.settings().preallocate()) {
       next.preallocate(logState.settings());
     }
-    points.rolling(next.base(), full.openIndexFiles());
+    points.rolling(next.base(), full.indexPaths().toList());
     logState.segments.add(next);
     full.onClosed();
     return next;

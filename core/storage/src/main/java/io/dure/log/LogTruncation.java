@@ -2,7 +2,6 @@ package io.dure.log;
 
 import io.dure.base.Check;
 import io.dure.base.DiskException;
-import io.dure.base.DiskFile;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.ControlBatch;
 import io.dure.log.format.EpochHistory;
@@ -205,7 +204,7 @@ final class LogTruncation {
       return; // the log had no producers then, or none whose state still matters
     }
     // The snapshot was usually written when that segment was created, so only the copy is missing.
-    Optional<DiskFile> copy = logState.snapshots().copyFirst(base);
+    Optional<String> copy = logState.snapshots().copyFirst(base);
     if (copy.isPresent()) {
       points.flushLater(copy.get());
       return;

@@ -37,7 +37,7 @@ final class RecoveryPointManager {
   private boolean startPending;
   private int sinceDurable;
   private boolean recoveryPointRequested;
-  private List<DiskFile> flushAlso = List.of();
+  private List<String> flushAlso = List.of();
   private long directoryVersion = 1;
   private long flushedDirectoryVersion;
 
@@ -104,11 +104,11 @@ final class RecoveryPointManager {
    * Called before the active segment is rolled and a new segment starts at {@code base}. Requests a
    * durable recovery point past {@code base}.
    */
-  void rolling(long base, List<DiskFile> indexFiles) {
+  void rolling(long base, List<String> indexFiles) {
     encodedProducers()
         .ifPresent(bytes -> {
           logState.snapshots().writeAtBase(base, bytes);
-          flushAlso(List.of(logState.snapshots().open(base)));
+          flushAlso(List.of(logState.snapshots().pathOf(base)));
         });
     flushAlso(indexFiles);
     directoryVersion++;
@@ -120,13 +120,13 @@ final class RecoveryPointManager {
     recoveryPointRequested = true;
   }
 
-  /** Schedules a new file to be flushed and closed by the next flush. */
-  void flushLater(DiskFile file) {
+  /** Schedules a new file to be flushed by the next flush. */
+  void flushLater(String file) {
     flushAlso(List.of(file));
     directoryVersion++;
   }
 
-  private void flushAlso(List<DiskFile> files) {
+  private void flushAlso(List<String> files) {
     flushAlso = Stream.concat(flushAlso.stream(), files.stream()).toList();
   }
 
@@ -134,7 +134,8 @@ final class RecoveryPointManager {
 
   FlushTicket beginFlush() {
     List<DiskFile> files = filesToFlush();
-    List<DiskFile> passing = new ArrayList<>(flushAlso);
+    List<DiskFile> passing = new ArrayList<>(0);
+    List<String> named = flushAlso;
     flushAlso = List.of();
     long flushesCheckpoint = -1;
     if (recoveryPointFiles.isFlushRequested()) {
@@ -147,6 +148,7 @@ final class RecoveryPointManager {
         new FlushTicket.Scope(
             logState.disk,
             files,
+            named,
             passing,
             directories,
             directoryVersion,
@@ -265,9 +267,9 @@ final class RecoveryPointManager {
     if (++sinceDurable >= DURABLE_CHECKPOINT_EVERY) {
       sinceDurable = 0;
       directoryVersion++;
-      flushAlso(active.openIndexFiles());
+      flushAlso(active.indexPaths().toList());
       if (taken.producers() > 0) {
-        flushAlso(List.of(logState.snapshots().open(taken.end())));
+        flushAlso(List.of(logState.snapshots().pathOf(taken.end())));
       }
       recoveryPointFiles.requestFlush();
       flushing = Optional.of(next);

@@ -179,11 +179,14 @@ public final class ProducerSnapshots {
 
   /**
    * Writes the backup copy of the snapshot at {@code base}, if that snapshot exists. Returns the
-   * copy's file, which the caller must flush and close.
+   * copy's name, for the caller to flush.
    */
-  public Optional<DiskFile> copyFirst(long base) {
+  public Optional<String> copyFirst(long base) {
     return newestUpTo(base, base)
-        .map(there -> writeOpen(name(base, COPY_SUFFIX), there.table().encode()));
+        .map(there -> {
+          writeOpen(name(base, COPY_SUFFIX), there.table().encode()).close();
+          return name(base, COPY_SUFFIX);
+        });
   }
 
   /**
@@ -252,8 +255,8 @@ public final class ProducerSnapshots {
     return file;
   }
 
-  public DiskFile open(long end) {
-    return disk.open(name(end, SUFFIX));
+  public String pathOf(long end) {
+    return name(end, SUFFIX);
   }
 
   private String name(long end, String ending) {

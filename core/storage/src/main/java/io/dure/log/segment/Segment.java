@@ -378,7 +378,8 @@ public final class Segment {
   /** Truncates the files to the remaining size. Durable on return. */
   public void truncateFile() {
     writeIndexes();
-    for (DiskFile index : openIndexFiles()) {
+    for (DiskFile index :
+        indexPaths().flatMap(it -> files.disk().openExisting(it).stream()).toList()) {
       index.flush();
       index.close();
     }
@@ -447,11 +448,6 @@ public final class Segment {
     trim();
   }
 
-  /** Opens the files that must be flushed for the indexes to be durable. */
-  public List<DiskFile> openIndexFiles() {
-    return indexPaths().filter(files.disk()::exists).map(files.disk()::open).toList();
-  }
-
   /** Records that a {@linkplain #finish finished} segment has a successor in the log. */
   public void onClosed() {
     isClosed = true;
@@ -491,7 +487,8 @@ public final class Segment {
     return open;
   }
 
-  private Stream<String> indexPaths() {
+  /** Returns the names of the index files, which need not exist. */
+  public Stream<String> indexPaths() {
     return Stream.of(IndexKind.values()).map(kind -> files.pathOf(base, kind.suffix));
   }
 
