@@ -2,6 +2,8 @@ package io.dure.bench;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
@@ -20,7 +22,8 @@ record LargeHistory(int objects, Path directory) {
   private static final String PREFIX = "source";
   private static final int CHUNK_BYTES = 1_024;
   private static final int LATENCY_MS = 150;
-  private static final int LOOKUPS = 20;
+  private static final int LOOKUPS = 10;
+  private static final int ROUNDS = 3;
   private static final int RECORDS_PER_STEP = 5_000;
   private static final long FIRST_MS = 1_600_000_000_000L;
   private static final long INTERVAL_MS = 300_000;
@@ -37,29 +40,40 @@ record LargeHistory(int objects, Path directory) {
   private Figures measure() throws Exception {
     var figures = new Figures();
     try (var store = new StoreProcess(directory)) {
-      try (var source = new BackedUpCluster(directory, store, PREFIX)) {
+      try (var source = new BackedUpCluster(directory)) {
+        // A directory needs a fraction of the CPU time of as many requests.
+        Path backup = source.brokers().directory().toAbsolutePath().resolve("backup");
+        source.brokers().with("-c", "backup.url=file://" + backup);
         prepare(source);
-        store.setSpeed(LATENCY_MS, Long.MAX_VALUE);
-        lookUp(source, store, figures);
         source.takePoint();
         source.brokers().killAll(); // before the sweep merges the objects
+        figures.put("stored objects", store.load(PREFIX, backup));
       }
       try (var target = new BackedUpCluster(directory, store, "target")) {
-        target.start();
+        // The background copy would otherwise count toward the lookups.
+        target.brokers().with("-c", "remote.log.manager.copy.max.bytes.per.second=1");
+        start(target);
         target.await(it -> BackedUpCluster.sweptMs(it).isPresent());
+        store.setSpeed(LATENCY_MS, Long.MAX_VALUE);
         restore(target, store, figures);
+        lookUp(target, store, figures);
       }
     }
     return figures;
   }
 
-  /** Only the first records need a point to leave the disks, so no sweep sees the others. */
-  private void prepare(BackedUpCluster source) throws Exception {
-    source
+  private static void start(BackedUpCluster cluster) throws Exception {
+    cluster
         .brokers()
+        .withQuickCompiler()
         .with("-c", "internal.backup.chunk.bytes=" + CHUNK_BYTES)
         .with("-c", "backup.interval.ms=86400000");
-    source.start();
+    cluster.start();
+  }
+
+  /** Only the first records need a point to leave the disks, so no sweep sees the others. */
+  private void prepare(BackedUpCluster source) throws Exception {
+    start(source);
     source.create(
         new NewTopic(TOPIC, 1, (short) 1)
             .configs(
@@ -96,15 +110,15 @@ record LargeHistory(int objects, Path directory) {
     }
   }
 
-  private void lookUp(BackedUpCluster source, StoreProcess store, Figures figures)
+  /** Each time is looked up in several rounds, of which one has no background request. */
+  private void lookUp(BackedUpCluster cluster, StoreProcess store, Figures figures)
       throws IOException {
-    long requests = 0;
-    long longestNs = 0;
-    try (var consumer = source.clients().consumer()) {
-      for (long i = 1; i <= LOOKUPS; i++) {
-        long offset = objects * i / LOOKUPS - 2;
+    Map<Long, Long> requests = new HashMap<>();
+    long startedNs = System.nanoTime();
+    try (var consumer = cluster.clients().consumer()) {
+      for (long i = 0; i < ROUNDS * LOOKUPS; i++) {
+        long offset = objects * (1 + i % LOOKUPS) / LOOKUPS - 2;
         StoreProcess.Usage before = store.usage();
-        long startedNs = System.nanoTime();
         var found =
             consumer
                 .offsetsForTimes(Map.of(PARTITION, FIRST_MS + offset * INTERVAL_MS))
@@ -112,11 +126,12 @@ record LargeHistory(int objects, Path directory) {
         if (found == null || found.offset() != offset) {
           throw new IllegalStateException("the lookup of offset " + offset + " returned " + found);
         }
-        longestNs = Math.max(longestNs, System.nanoTime() - startedNs);
-        requests = Math.max(requests, store.usage().since(before).allRequests());
+        requests.merge(offset, store.usage().since(before).allRequests(), Math::min);
       }
     }
-    figures.put("most requests/lookup", requests).put("longest lookup s", longestNs / 1e9);
+    figures
+        .put("most requests/lookup", Collections.max(requests.values()))
+        .put("seconds/lookup", (System.nanoTime() - startedNs) / 1e9 / (ROUNDS * LOOKUPS));
   }
 
   private static void restore(BackedUpCluster target, StoreProcess store, Figures figures)
