@@ -57,11 +57,11 @@ public record TimeSection(long end, long maxTimestampMs, long chunks) {
   /**
    * Returns the index of the offsets from {@code from} (inclusive) to {@code end}.
    *
-   * @param start the offset at which the first section begins
+   * @param base the offset at which the first section begins
    */
-  static List<TimeSection> within(List<TimeSection> all, long start, long from, long end) {
+  static List<TimeSection> within(List<TimeSection> all, long base, long from, long end) {
     List<TimeSection> kept = new ArrayList<>();
-    long next = start;
+    long next = base;
     for (TimeSection it : all) {
       long limit = Math.min(it.end, end);
       long offsets = limit - Math.max(next, from);
