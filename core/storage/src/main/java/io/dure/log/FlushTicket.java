@@ -26,7 +26,6 @@ public final class FlushTicket {
    *
    * @param files files that stay open
    * @param paths files that are opened one at a time, unless they have been deleted
-   * @param closeAfterFlush files that are closed after they are flushed
    * @param directoryVersion the version of the directory contents that becomes durable
    * @param checkpointSequence the sequence number of the recovery point among the files, or -1
    * @param epochFile present if it has been written since its last flush
@@ -36,7 +35,6 @@ public final class FlushTicket {
       Disk disk,
       List<DiskFile> files,
       List<String> paths,
-      List<DiskFile> closeAfterFlush,
       List<String> directories,
       long directoryVersion,
       long checkpointSequence,
@@ -45,7 +43,7 @@ public final class FlushTicket {
     Scope {
       files = List.copyOf(files);
       paths = List.copyOf(paths);
-      closeAfterFlush = List.copyOf(closeAfterFlush);
+
       directories = List.copyOf(directories);
     }
   }
@@ -75,10 +73,7 @@ public final class FlushTicket {
     for (String path : scope.paths()) {
       scope.disk().openExisting(path).ifPresent(FlushTicket::flushAndClose);
     }
-    for (DiskFile file : scope.closeAfterFlush()) {
-      file.flush();
-      file.close();
-    }
+
     for (String directory : scope.directories()) {
       scope.disk().flushDirectory(directory);
     }
@@ -99,7 +94,6 @@ public final class FlushTicket {
         && scope.files().getFirst() instanceof DirectTail tail
         && scope.epochFile().isEmpty()
         && scope.paths().isEmpty()
-        && scope.closeAfterFlush().isEmpty()
         && scope.directories().isEmpty()) {
       tail.flushAsync(durable, otherwise);
     } else {

@@ -134,12 +134,11 @@ final class RecoveryPointManager {
 
   FlushTicket beginFlush() {
     List<DiskFile> files = filesToFlush();
-    List<DiskFile> passing = new ArrayList<>(0);
-    List<String> named = flushAlso;
+    List<String> named = new ArrayList<>(flushAlso);
     flushAlso = List.of();
     long flushesCheckpoint = -1;
     if (recoveryPointFiles.isFlushRequested()) {
-      passing.add(recoveryPointFiles.beginFlush());
+      named.add(recoveryPointFiles.beginFlush());
       flushesCheckpoint = recoveryPointFiles.flushingSequence();
     }
     List<String> directories =
@@ -149,7 +148,6 @@ final class RecoveryPointManager {
             logState.disk,
             files,
             named,
-            passing,
             directories,
             directoryVersion,
             flushesCheckpoint,

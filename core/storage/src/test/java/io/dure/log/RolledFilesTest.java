@@ -45,5 +45,7 @@ class RolledFilesTest {
         .filteredOn(it -> it.endsWith(".timeindex") || it.endsWith(".snapshot"))
         .hasSize(40)
         .allMatch(it -> disk.durableFile(it).orElseThrow().hasRemaining());
+    log.beginFlush(); // includes the recovery point
+    assertThat(opened).filteredOn(SimDisk::isOpen).allMatch(it -> it.name().endsWith(".log"));
   }
 }

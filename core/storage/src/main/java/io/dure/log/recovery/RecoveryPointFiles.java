@@ -108,13 +108,13 @@ public final class RecoveryPointFiles {
   }
 
   /**
-   * Returns the file to flush. The caller must also flush its directory and then call {@link
-   * #flushed}.
+   * Returns the name of the file to flush. The caller must also flush its directory and then call
+   * {@link #flushed}.
    */
-  public DiskFile beginFlush() {
+  public String beginFlush() {
     flushRequested = false;
     flushing = true;
-    return disk.open(name(scratch));
+    return name(scratch);
   }
 
   /** Returns the sequence number of the recovery point that is being flushed. */
