@@ -218,7 +218,7 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
           isRestored,
           origins,
           measured,
-          TimeSection.within(times, /* start= */ from, /* from= */ start, stop));
+          TimeSection.within(times, from, start, stop));
     }
 
     /** Returns this span with batches that follow it, and have just been read. */
