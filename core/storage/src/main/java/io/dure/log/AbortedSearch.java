@@ -64,7 +64,6 @@ final class AbortedSearch {
         search.searchIn(log, i);
       }
     }
-    log.abortedSearch = Optional.empty();
     search.found.removeIf(it -> it.firstOffset() >= search.end);
     search.found.sort(Comparator.comparingLong(AbortedTxn::firstOffset));
     return search.found;
@@ -80,6 +79,8 @@ final class AbortedSearch {
     searched.put(segment, segment.changes());
     if (!index.scanCached(next, this::add)) {
       log.files.loader().require(new Continuation(log, i, index));
+      // The load has run here. A later one may fail after it has added unverified entries.
+      log.abortedSearch = Optional.empty();
     }
   }
 

@@ -136,4 +136,19 @@ class AbortedIndexTest {
         .extracting(AbortedTxn::producerId)
         .containsExactly(1_500L);
   }
+
+  @Test
+  void entriesOfAFailedScanDoNotEndTheRepeatedSearch() {
+    data(1); // 0
+    transaction(2, false); // 2 to 4
+    log.rollIfActive(0);
+    log.appendAsLeader(
+        ControlBatch.of(new TxnMarker(1, (short) 0, 1, false, (short) 1), 1_000), 1, 1_000);
+    transaction(3, false);
+    reopen();
+
+    disk.overwrite(DIRECTORY + "/00000000000000000005.txnindex", 0, new byte[34]);
+
+    assertThat(log.abortedIn(0, 5)).extracting(AbortedTxn::producerId).containsExactly(1L, 2L);
+  }
 }
