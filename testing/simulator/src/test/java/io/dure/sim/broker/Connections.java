@@ -20,6 +20,7 @@ import io.dure.wire.ConnectionSignals;
 import io.dure.wire.Request;
 import io.dure.wire.Responder;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -206,7 +207,7 @@ public final class Connections {
                 complete(Async.of(received));
               }
             });
-      } catch (IOException | DiskException e) {
+      } catch (IOException | UncheckedIOException | DiskException e) {
         fail(e.toString());
       } catch (CheckFailed e) {
         // A reassignment can close the log between the read and its response.
