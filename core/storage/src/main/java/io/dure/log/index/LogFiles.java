@@ -17,14 +17,13 @@ public final class LogFiles {
 
   private static final int NAME_DIGITS = 20;
   private static final int STANDALONE_CACHE_BYTES = 1 << 20;
-  private static final BooleanSupplier NO_SUSPECT = () -> false;
 
   private final Disk disk;
   private final String directory;
   private final FileRemover remover;
   private final IndexCache cache;
   private final Loader loader = new Loader();
-  private BooleanSupplier suspect = NO_SUSPECT;
+  private BooleanSupplier suspect = () -> false;
   private int rebuilds;
   private int countedSegments;
 
@@ -100,7 +99,7 @@ public final class LogFiles {
    */
   public <T> T readWithIndexRetry(Supplier<T> read) {
     while (true) {
-      suspect = NO_SUSPECT;
+      suspect = () -> false;
       try {
         return read.get();
       } catch (DiskException e) {
