@@ -95,7 +95,11 @@ record ChunkPlan(
                     it.history().extendedBy(local), it.purgedEnd(), it.bytes(), it.records()))
             .orElse(new SeriesState(local, view.purgedEnd(), 0, Optional.of(0L)));
     List<LogView.Extent> extents = view.extents(from, target.end(), chunkBytes, usesIndex);
-    if (extents.isEmpty()) {
+    // A pinned view keeps offloaded records, but not their aborted transactions, which consumers
+    // would seek in the footer.
+    long localStart = log.view().batchStart();
+    boolean isOffloaded = from < localStart && remote.logStart(localStart) < localStart;
+    if (extents.isEmpty() || isOffloaded) {
       throw BackupException.retriable("Records have been removed before they were uploaded.");
     }
     List<AbortedTxn> aborted = log.abortedIn(from, extents.getLast().end(), MAX_ABORTED);
