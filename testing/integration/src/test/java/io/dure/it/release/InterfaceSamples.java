@@ -238,6 +238,7 @@ final class InterfaceSamples {
       BrokerFork survivor = BrokerFork.start(1, cluster.port(1), local.directory(), List.of());
       try {
         survivor.awaitReady();
+        dure.sampleWhen("\"lost\":[2,3]", "broker recover lost --dry-run");
         dure.sampleWhen("\"wouldLead\":1", "broker recover lost --dry-run");
         dure.sample("broker recover lost --yes-lose-data");
         dure.sampleWhen("{", "broker remove " + added);
