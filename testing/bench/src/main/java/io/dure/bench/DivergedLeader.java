@@ -69,7 +69,7 @@ final class DivergedLeader {
     awaitLeadership();
     Caches.evictPages(cluster.directory(), 0);
     try (var writes = new SteadyWrites(cluster, TOPIC, PARTITIONS)) {
-      Thread.sleep(STEADY);
+      Thread.sleep(STEADY); // a warm-up, whose gaps are discarded
       writes.takeLongestGapMs();
       cluster.process(leader).kill();
       var figures = new Figures().put("pause at the kill ms", writes.takeLongestGapMs());

@@ -40,7 +40,7 @@ final class SteadyWrites implements AutoCloseable {
         }
         longestNs.accumulateAndGet(System.nanoTime() - startNs, Math::max);
         rounds.release();
-        Thread.sleep(PAUSE_MS);
+        Thread.sleep(PAUSE_MS); // paces the load, outside the measured time
       }
     }
     return true;
