@@ -8,7 +8,7 @@ const SHOWN = String.raw`abc\u202efdp.exe\u001b[1m\n\u0085\u2066`;
 /** Joiners and right-to-left letters are not controls. */
 const KEPT = '👩\u200d💻 שלום';
 
-export default async function ({page, broker, check, until, capture}) {
+export default async function ({page, broker, check, until, dismiss, capture}) {
   const post = async (path, form) => {
     const response = await page.request.post(`${broker.url}/api/${path}`, {form, headers: {'X-Dure-Console': '1'}});
     if (!response.ok()) throw new Error(await response.text());
@@ -45,10 +45,13 @@ export default async function ({page, broker, check, until, capture}) {
   check('an editor has the exact value', await dialog.locator('textarea').last().inputValue() === NAME);
   await until('its text is also shown with escapes', async () => (await dialog.textContent()).includes(lines));
   await capture('resend');
-  await page.keyboard.press('Escape');
-  await page.keyboard.press('Escape');
+  await dismiss();
 
-  await page.goto(`${broker.url}/#/topics/${TOPIC}/groups`);
+  // The dialog's event arrives after the address has changed, and must not navigate back.
+  await dialog.evaluate((open, address) => {
+    location.hash = address;
+    open.dispatchEvent(new Event('close'));
+  }, `#/topics/${TOPIC}/groups`);
   await shows('a group is escaped', page.locator('.list a'), SHOWN);
   const saysOnce = async () => String((await page.locator('main').innerText()).match(/stopped|empty|none|no (active|members)/gi)) === 'no members';
   check('the list says once that the group has no members', await saysOnce());

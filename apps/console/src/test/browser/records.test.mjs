@@ -141,7 +141,7 @@ async function limit({page, broker, api, rows, check, until}) {
   await until('live records are added beyond the limit', async () => await rows.count() === 7);
 }
 
-async function trees({page, broker, api, rows, lists, sees, check, until, capture}) {
+async function trees({page, broker, api, rows, lists, sees, check, until, capture, dismiss}) {
   const order = (id, tier) => `{"id":${id},"total":1.10,"pad":"${'x'.repeat(2000)}","a.b":{"tier":"${tier}"},"user":{"note":"<b>\\"]}\\ub450"}}`;
   for (const value of [order('9007199254740993', 'gold'), order('9007199254740992', 'silver'), '['.repeat(50_000) + ']'.repeat(50_000), JSON.stringify(Array(50_000).fill(0))]) {
     await api.write('rec-json', 0, 'k', value, [['source', 'web']]);
@@ -163,7 +163,7 @@ async function trees({page, broker, api, rows, lists, sees, check, until, captur
   check('a long array is shown in parts', await items.count() === 201);
   await page.getByRole('button', {name: 'Next record'}).click();
   await until('deep nesting is folded', async () => await items.count() === 10);
-  await page.keyboard.press('Escape');
+  await dismiss();
   await rows.last().getByRole('link').click();
   await sees('all digits are preserved', '"id": 9007199254740993');
   check('decimals and text are preserved', await line('"total": 1.10').isVisible() && await line('"note": "<b>\\"]}두"').isVisible());
@@ -172,8 +172,7 @@ async function trees({page, broker, api, rows, lists, sees, check, until, captur
   check('the arrow keys fold a branch', await page.locator(':focus').getAttribute('aria-expanded') === 'false' && page.url().endsWith('open=0%3A0'));
   for (const key of ['ArrowUp', 'Tab', 'Tab', 'Enter']) await page.keyboard.press(key);
   await capture('tree');
-  await page.keyboard.press('Escape');
-  await until('the dialog closes', () => !page.url().includes('open='));
+  await dismiss();
   await page.reload();
   await until('the URL keeps a column, which shows a field beyond the excerpt', async () => String(await page.locator('td.chosen').allTextContents()) === '–,–,"silver","gold"');
   await capture('columns');
@@ -185,7 +184,7 @@ async function trees({page, broker, api, rows, lists, sees, check, until, captur
   await lists('its chip removes the filter', '0:0', '0:1', '0:2', '0:3');
 }
 
-async function commonData({page, broker, api, rows, lists, sees, check, capture}) {
+async function commonData({page, broker, api, rows, lists, sees, check, capture, dismiss}) {
   const envelope = (payload) => `{"schema":{"type":"struct","fields":[],"optional":false,"name":"${'n'.repeat(2000)}"},"payload":${payload}}`;
   for (const [op, id] of [['c', 1], ['u', 1], ['u', 2]]) await api.write('rec-common', 0, 'k', envelope(`{"op":"${op}","a b":[{"in":1844674407370955161${id}}]}`));
   await api.write('rec-common', 0, 'count', [0, 0, 0, 0, 1, 0x31, 0x2d, 0]);
@@ -208,12 +207,12 @@ async function commonData({page, broker, api, rows, lists, sees, check, capture}
   await page.getByRole('button', {name: 'Export', exact: true}).click();
   await sees('the command has both filters', `--field 'op="u"' --where 'value["a b"].exists(e, e["in"] == 18446744073709551611u)'`);
   await sees('such a list is not called complete', 'The list is not complete.');
-  await page.keyboard.press('Escape');
+  await dismiss();
   await page.goto(list + '?where=value+%3D%3D+20000000&valueType=long');
   await lists('a value is searched as its type', '0:3');
   await rows.click();
   await page.locator('dialog').getByText('20000000', {exact: true}).waitFor();
-  await page.keyboard.press('Escape');
+  await dismiss();
 }
 
 async function exported(page, format) {
@@ -224,7 +223,7 @@ async function exported(page, format) {
   return fs.readFileSync(await (await saving).path(), 'utf8');
 }
 
-async function exporting({page, broker, api, rows, lists, sees, check, capture}) {
+async function exporting({page, broker, api, rows, lists, sees, check, capture, dismiss}) {
   const long = '=1+1;=2' + '두'.repeat(30_000);
   const headers = [['binary', [255, 0]], ['null', null], ['long', 'h'.repeat(70_000)]];
   const {offset} = await api.write('rec-orders', 0, '@export', long, headers);
@@ -237,7 +236,7 @@ async function exporting({page, broker, api, rows, lists, sees, check, capture})
   await page.getByRole('button', {name: 'Export', exact: true}).click();
   await sees('the export shows its command', 'dure consume rec-orders --key @export -e -o json');
   await capture('export');
-  await page.keyboard.press('Escape');
+  await dismiss();
 
   await rows.click();
   await page.getByRole('button', {name: 'Send again'}).click();

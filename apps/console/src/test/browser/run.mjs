@@ -68,6 +68,13 @@ async function capture(page, name) {
   await page.setViewportSize(wide);
 }
 
+/** Closes the topmost dialog, and waits for its navigation, which would otherwise undo the test's next one. */
+async function dismiss(page) {
+  const remaining = await page.locator('dialog').count() - 1;
+  await page.keyboard.press('Escape');
+  await until('Escape closes the dialog', async () => await page.locator('dialog').count() <= remaining && (remaining > 0 || !page.url().includes('open=')));
+}
+
 const all = fs.readdirSync('.').filter((file) => file.endsWith('.test.mjs')).map((file) => file.replace('.test.mjs', ''));
 const names = process.argv.length > 2 ? process.argv.slice(2) : all;
 const browser = await chromium.launch({executablePath: process.env.CHROMIUM,
@@ -79,11 +86,13 @@ try {
     console.log(name);
     const page = await browser.newPage({locale: 'en-US', viewport: {width: 1360, height: 860}});
     page.setDefaultTimeout(TIMEOUT_MS);
+    // Keeps interception on, so that a route which a test adds applies to the very next request.
+    await page.route('**/never-requested', (route) => route.abort());
     const errors = [];
     page.on('pageerror', (error) => errors.push(error.message));
     try {
       const test = await import(all.includes(name) ? `./${name}.test.mjs` : `./${name}.mjs`);
-      await test.default({page, broker, startBroker, command, background, check, until, capture: (what) => capture(page, `${name}-${what}`)});
+      await test.default({page, broker, startBroker, command, background, check, until, dismiss: () => dismiss(page), capture: (what) => capture(page, `${name}-${what}`)});
       const missing = await page.evaluate('import("./words.js").then((words) => words.missing())');
       check('every text exists in both languages ' + missing, missing.length === 0);
       check('no script errors occurred ' + errors, errors.length === 0);

@@ -392,7 +392,8 @@ export function messages(topic, values) {
         if (target === topic) reread();
       },
       closed: () => {
-        if (mine !== dialog) return;
+        // The event is queued, so the user may have left the record by now.
+        if (mine !== dialog || !/[?&]open=/.test(location.hash)) return;
         if (fromList) history.back();
         else location.replace(addressOf({...wanted, open: ''}));
       },
