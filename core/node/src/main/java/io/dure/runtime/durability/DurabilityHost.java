@@ -291,7 +291,11 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
     context.journaledLogs().remove(this);
     FlushTicket ticket = log.beginFlush();
     var task = new LogFileTask(ticket::run, DiskException::isFull);
-    Runnable finish = register(task, failure -> onFlushEnded(ticket, failure));
+    Runnable end = register(task, failure -> onFlushEnded(ticket, failure));
+    // Retention can make the recovery points of all logs due at once, and each writes several
+    // files.
+    boolean isPaced = log.isRecoveryPointDue() && !id.equals(PartitionId.METADATA);
+    Runnable finish = isPaced ? () -> context.loop().runPaced(end) : end;
     ticket.runAsync(finish, () -> submit(task, finish));
   }
 
