@@ -180,12 +180,16 @@ final class LoopSharePartitions implements SharePartitionHost.Owner {
     }
   }
 
-  /** Describes a share-partition; empty if this node does not lead the partition. */
+  /**
+   * Describes a share-partition; empty if this node does not lead the partition.
+   *
+   * @param holder the {@link QueueMemory#largestHolder}, if the client may see it
+   */
   void describe(
-      ShareKey key, boolean namesGroups, Consumer<Optional<DescribePartitions.Partition>> done) {
+      ShareKey key, String holder, Consumer<Optional<DescribePartitions.Partition>> done) {
     boolean isWaiting =
         find(key).map(waiting::containsKey).orElseGet(() -> !services.memory().hasRoomForHost());
-    String holder = namesGroups ? services.memory().largestHolder() : "";
+
     Optional<String> loadProblem = isWaiting ? Optional.of(WAITING + holder) : Optional.empty();
     Consumer<Optional<ShareStatus>> respond =
         status ->

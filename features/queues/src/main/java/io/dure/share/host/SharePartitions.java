@@ -55,6 +55,7 @@ public final class SharePartitions implements Deliveries {
 
   private final Cluster cluster;
   private final Partitions partitions;
+  private final QueueMemory admission;
   private final Function<Loop, LoopSharePartitions> factory;
   private final Map<Loop, LoopSharePartitions> byLoop = new ConcurrentHashMap<>();
 
@@ -72,7 +73,7 @@ public final class SharePartitions implements Deliveries {
       Rng rng) {
     this.cluster = cluster;
     this.partitions = partitions;
-    var admission = new QueueMemory(memory);
+    this.admission = new QueueMemory(memory);
     this.factory =
         loop ->
             new LoopSharePartitions(
@@ -275,6 +276,7 @@ public final class SharePartitions implements Deliveries {
     // The results are collected on the loop of the first partition.
     Loop collector = partitions.loopOf(request.partitions().getFirst());
     Set<PartitionId> missing = new HashSet<>(request.partitions());
+    String holder = request.namesGroups() ? admission.largestHolder() : "";
     for (PartitionId partition : request.partitions()) {
       Consumer<Optional<DescribePartitions.Partition>> collect =
           result ->
@@ -286,11 +288,10 @@ public final class SharePartitions implements Deliveries {
                   }
                 }
               });
-      post(
-          partition,
-          all ->
-              all.describe(
-                  new ShareKey(request.groupId(), partition), request.namesGroups(), collect));
+      Loop loop = partitions.loopOf(partition);
+      var key = new ShareKey(request.groupId(), partition);
+      loop.runPaced(
+          () -> byLoop.computeIfAbsent(loop, this::create).describe(key, holder, collect));
     }
   }
 
