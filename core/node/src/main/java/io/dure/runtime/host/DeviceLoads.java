@@ -13,6 +13,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the reads of one log so that its event loop does not wait for the device. A read that needs
@@ -20,6 +22,8 @@ import java.util.function.Supplier;
  * same load share it, so there are no more loads than readers. Confined to that loop.
  */
 public final class DeviceLoads {
+  private static final Logger LOG = LoggerFactory.getLogger(DeviceLoads.class);
+
   /**
    * If loading records has no effect, as on a failing device, they are read directly for this long.
    * A failed load is reported for the same time.
@@ -62,6 +66,7 @@ public final class DeviceLoads {
           return Optional.of(loader.waiting(read));
         }
         running.put(key, new LinkedHashSet<>(2));
+        needed.load().repairs().ifPresent(it -> LOG.info("rebuilding {}", it));
         new Run(needed.load(), isUrgent).submit();
       }
       lastNeeded = Optional.of(key);

@@ -1,5 +1,7 @@
 package io.dure.log.files;
 
+import java.util.Optional;
+
 /** Work on the device that a read of a log needs first, such as a search of an index file. */
 public interface Load {
   /** Returns a value that is equal for loads with the same result. */
@@ -21,5 +23,10 @@ public interface Load {
    */
   default boolean isLong() {
     return false;
+  }
+
+  /** Returns what the load repairs, for the broker's log. */
+  default Optional<String> repairs() {
+    return Optional.empty();
   }
 }

@@ -273,6 +273,11 @@ public final class SegmentIndexes {
       }
     }
 
+    @Override
+    public Optional<String> repairs() {
+      return Optional.of("the indexes of " + files().pathOf(segment.base(), ".log"));
+    }
+
     private void onFailure(DiskException e) {
       if (!e.isCorrupt()) {
         built.forBoth(IndexFile::discard);
