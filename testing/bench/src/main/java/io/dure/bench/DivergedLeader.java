@@ -3,6 +3,7 @@ package io.dure.bench;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -28,6 +29,8 @@ final class DivergedLeader {
   private static final String TOPIC = "diverged";
   private static final int PARTITIONS = 4;
   private static final Duration STEADY = Duration.ofSeconds(3);
+  private static final int STEADY_GAP_MS = 40;
+  private static final int MAX_WARM_UPS = 20;
   private static final int HEADER_BYTES = DefaultRecordBatch.RECORD_BATCH_OVERHEAD;
   private static final int EPOCH_AT = Records.LOG_OVERHEAD;
 
@@ -69,8 +72,7 @@ final class DivergedLeader {
     awaitLeadership();
     Caches.evictPages(cluster.directory(), 0);
     try (var writes = new SteadyWrites(cluster, TOPIC, PARTITIONS)) {
-      Thread.sleep(STEADY); // a warm-up, whose gaps are discarded
-      writes.takeLongestGapMs();
+      warmUp(writes);
       cluster.process(leader).kill();
       var figures = new Figures().put("pause at the kill ms", writes.takeLongestGapMs());
       List<Added> added = new ArrayList<>();
@@ -93,6 +95,19 @@ final class DivergedLeader {
           "MiB read on its loops",
           ProcStat.loopReadBytes(cluster.process(leader).pid()) / Large.MIB);
     }
+  }
+
+  /**
+   * After gigabytes have left the page cache, the device of a virtual machine stalls repeatedly.
+   */
+  private static void warmUp(SteadyWrites writes) throws Exception {
+    for (int i = 0; i < MAX_WARM_UPS; i++) {
+      Thread.sleep(STEADY);
+      if (writes.takeLongestGapMs() < STEADY_GAP_MS) {
+        return;
+      }
+    }
+    System.out.println("  writes pause without a fault, so the next figures are too high");
   }
 
   private void awaitLeadership() throws Exception {
@@ -118,10 +133,10 @@ final class DivergedLeader {
             .toPath();
     try (FileChannel file =
         FileChannel.open(segment, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-      long position = 0;
+      long position = lastIndexedPosition(segment);
       long offset = 0;
       int epoch = 0;
-      for (ByteBuffer header = read(file, 0, HEADER_BYTES);
+      for (ByteBuffer header = read(file, position, HEADER_BYTES);
           header.getInt(Records.SIZE_OFFSET) > 0;
           header = read(file, position, HEADER_BYTES)) {
         offset = header.getLong(0) + header.getInt(DefaultRecordBatch.LAST_OFFSET_DELTA_OFFSET) + 1;
@@ -136,6 +151,15 @@ final class DivergedLeader {
       file.write(batch.duplicate(), position);
       return new Added(segment, position, batch);
     }
+  }
+
+  /** Reading the whole segment would burden the device that the running brokers share. */
+  private static int lastIndexedPosition(Path segment) throws IOException {
+    Path index = segment.resolveSibling(segment.getFileName().toString().replace(".log", ".index"));
+    byte[] entries = Files.exists(index) ? Files.readAllBytes(index) : new byte[0];
+    return entries.length == 0
+        ? 0
+        : ByteBuffer.wrap(entries).getInt(entries.length - Integer.BYTES);
   }
 
   private static void requireRemoved(Added added) throws IOException {
