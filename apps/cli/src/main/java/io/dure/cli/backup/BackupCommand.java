@@ -5,7 +5,6 @@ import static io.dure.text.ProgramName.DURE;
 import static io.dure.text.Units.formatDuration;
 
 import io.dure.cli.client.DefaultTimeout;
-import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.ProgressLines;
 import io.dure.cli.terminal.TerminalOutput.Cell;
@@ -14,6 +13,7 @@ import io.dure.model.BackupHealth;
 import io.dure.model.BackupStatus;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupAdminRequest.CreateRestorePoint;
+import io.dure.text.Bytes;
 import io.dure.text.JsonWriter.Inline;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,6 @@ import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
 import io.dure.base.PartitionId;
-import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.ProgressLines;
 import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.model.PartitionBackup;
@@ -12,6 +11,7 @@ import io.dure.model.PartitionBackup.Part;
 import io.dure.model.PointRef;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupAdminRequest.PointTopic;
+import io.dure.text.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,13 +2,13 @@ package io.dure.cli.backup;
 
 import static io.dure.text.Units.formatDuration;
 
-import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.DamageRemedy;
 import io.dure.cli.terminal.Plural;
 import io.dure.doctor.BackupCheck;
 import io.dure.model.BackupHealth;
 import io.dure.model.BackupHealth.Damage;
 import io.dure.model.BackupStatus;
+import io.dure.text.Bytes;
 import io.dure.text.ProgramName;
 import java.util.function.BiConsumer;
 

@@ -5,7 +5,7 @@ import static io.dure.text.ProgramName.DURE;
 
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterView;
-import io.dure.cli.terminal.Bytes;
+import io.dure.text.Bytes;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.Progress;

@@ -4,12 +4,12 @@ import static io.dure.text.Json.object;
 
 import io.dure.cli.client.ClusterView.Partition;
 import io.dure.cli.client.Parallel;
-import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.rpc.AdminRequest.DescribeReplicas;
 import io.dure.rpc.ReplicaReport;
+import io.dure.text.Bytes;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.dure.cli.config;
 
-import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.CommandException;
+import io.dure.text.Bytes;
 import io.dure.text.Units;
 import java.util.Arrays;
 import java.util.Optional;

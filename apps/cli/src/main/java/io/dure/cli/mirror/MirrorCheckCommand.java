@@ -2,7 +2,6 @@ package io.dure.cli.mirror;
 
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.DefaultTimeout;
-import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
@@ -12,6 +11,7 @@ import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorSource;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.SourceReport;
+import io.dure.text.Bytes;
 import io.dure.text.Json;
 import io.dure.text.JsonWriter.Inline;
 import io.dure.text.ProgramName;

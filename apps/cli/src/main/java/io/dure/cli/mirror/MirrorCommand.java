@@ -1,7 +1,6 @@
 package io.dure.cli.mirror;
 
 import io.dure.cli.client.DefaultTimeout;
-import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.model.MirrorOptions;
@@ -10,6 +9,7 @@ import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorAdminRequest.AlterMirror;
 import io.dure.rpc.MirrorAdminRequest.CreateMirror;
 import io.dure.rpc.SourceReport;
+import io.dure.text.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,6 @@
 package io.dure.cli.mirror;
 
 import io.dure.cli.client.DefaultTimeout;
-import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
@@ -11,6 +10,7 @@ import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorReport;
 import io.dure.rpc.Verification;
+import io.dure.text.Bytes;
 import io.dure.text.Json;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,12 +2,12 @@ package io.dure.cli.mirror;
 
 import io.dure.cli.client.ClientSettings;
 import io.dure.cli.client.PemStores;
-import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
 import io.dure.client.ClientTls;
 import io.dure.client.JaasEntry;
 import io.dure.config.ConfigException;
+import io.dure.text.Bytes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.dure.cli.mirror;
 
-import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
@@ -13,6 +12,7 @@ import io.dure.rpc.MirrorRow;
 import io.dure.rpc.MirrorState;
 import io.dure.rpc.MirrorSummary;
 import io.dure.rpc.SyncStatus;
+import io.dure.text.Bytes;
 import io.dure.text.Units;
 import java.util.ArrayList;
 import java.util.Comparator;

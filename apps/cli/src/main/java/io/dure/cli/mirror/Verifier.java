@@ -3,10 +3,10 @@ package io.dure.cli.mirror;
 import static io.dure.text.Json.object;
 
 import io.dure.cli.client.FailureText;
-import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.Plural;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.Verification;
+import io.dure.text.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

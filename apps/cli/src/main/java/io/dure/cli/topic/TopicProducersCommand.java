@@ -4,7 +4,6 @@ import static io.dure.text.Json.object;
 
 import io.dure.base.NodeId;
 import io.dure.cli.client.ClusterOptions;
-import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.MissingName;
 import io.dure.cli.terminal.TerminalOutput;
@@ -12,6 +11,7 @@ import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.rpc.AdminRequest.ListTopicProducers;
 import io.dure.rpc.TopicProducer;
+import io.dure.text.Bytes;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import io.dure.cli.client.ClusterView;
 import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.PartitionStats;
 import io.dure.cli.client.Topics;
-import io.dure.cli.terminal.Bytes;
+import io.dure.text.Bytes;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;

@@ -1,4 +1,4 @@
-package io.dure.cli.terminal;
+package io.dure.text;
 
 import java.util.Locale;
 
