@@ -6,7 +6,7 @@ package io.dure.rpc;
  * @param dirtyBytes the size of their segments that wait for compaction
  * @param delayMs the longest time for which one of them has been due
  * @param withoutSpace the number of them for whose compaction the disk has too little space
- * @param failed the number of them that are not compacted until a restart, after a disk error
+ * @param failed the number of them that wait for another attempt after a disk error
  */
 public record CompactionBacklog(
     int logs, long dirtyBytes, long delayMs, int withoutSpace, int failed) {

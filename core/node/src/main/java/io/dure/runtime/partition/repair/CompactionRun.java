@@ -38,7 +38,7 @@ final class CompactionRun {
     COMPLETED,
     /** The log may be compacted again at the next check. */
     POSTPONED,
-    /** The log must not be compacted again. */
+    /** The disk has failed, so the log is not compacted for some time. */
     FAILED
   }
 
@@ -115,7 +115,9 @@ final class CompactionRun {
       postpone(String.valueOf(failure.getMessage()));
     } else {
       LOG.error(
-          "compaction of partition {} has been disabled: {}", host.id(), failure.getMessage());
+          "compaction of partition {} has failed, and is repeated in ten minutes: {}",
+          host.id(),
+          failure.getMessage());
       end(Outcome.FAILED);
     }
   }

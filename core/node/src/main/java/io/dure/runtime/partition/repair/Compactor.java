@@ -43,11 +43,16 @@ public final class Compactor {
 
   private static final int SPACE_DIVISOR = 32;
 
+  /** The next attempt writes new files, so it does not repeat a failed flush. */
+  private static final long RETRY_MS = 600_000;
+
   private final LoopContext context;
   private final BrokerRequests brokerRequests;
   private final LongSupplier intervalMs;
   private final Supplier<Collection<ReplicaHost>> hosts;
-  private final Set<ReplicaHost> uncompactable = new HashSet<>(0);
+
+  /** The logs whose compaction has had a disk error, with the time of the next attempt. */
+  private final Map<ReplicaHost, Long> uncompactable = new HashMap<>(0);
 
   /** The offset up to which a log must be compacted before it can repair another replica. */
   private final Map<ReplicaHost, Long> requestedEnds = new HashMap<>(0);
@@ -127,7 +132,7 @@ public final class Compactor {
     }
     checkedMs = nowMs;
     earlyCheckMs = Long.MAX_VALUE;
-    uncompactable.retainAll(hosts.get());
+    uncompactable.entrySet().removeIf(it -> it.getKey().isClosed() || it.getValue() <= nowMs);
     allowed.keySet().removeIf(ReplicaHost::isClosed);
     requestedEnds
         .entrySet()
@@ -165,7 +170,7 @@ public final class Compactor {
     CompactionBacklog sum = CompactionBacklog.NONE;
     for (var each : due.entrySet()) {
       Due log = each.getValue();
-      boolean failed = uncompactable.contains(each.getKey());
+      boolean failed = uncompactable.containsKey(each.getKey());
       boolean lacksSpace =
           !failed && !each.getKey().groupCommitLog().isCompacting() && !hasSpace(log);
       sum =
@@ -202,7 +207,7 @@ public final class Compactor {
   }
 
   private boolean isCompactable(ReplicaHost host) {
-    return isEnabled(host) && !uncompactable.contains(host);
+    return isEnabled(host) && !uncompactable.containsKey(host);
   }
 
   /** Rolls the log if necessary. Returns empty while the times of its segments are being loaded. */
@@ -306,7 +311,7 @@ public final class Compactor {
         checkSoon();
       }
       case POSTPONED -> checkedMs = context.clock().nowMs();
-      case FAILED -> uncompactable.add(host);
+      case FAILED -> uncompactable.put(host, context.clock().nowMs() + RETRY_MS);
     }
   }
 }
