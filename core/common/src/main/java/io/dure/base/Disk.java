@@ -108,4 +108,7 @@ public interface Disk {
 
   /** Returns the size of the file system in bytes. */
   long totalBytes();
+
+  /** Returns a value that is equal for the data directories on one file system of one machine. */
+  long volumeId();
 }

@@ -27,4 +27,9 @@ public final class DiskReserve {
   public static long of(long wanted, long totalBytes) {
     return wanted >= 0 ? wanted : Math.min(MAX_BYTES, totalBytes / SHARE);
   }
+
+  /** Returns the space above the reserve within which copies give way to producers. */
+  public static long copyMargin(long reserveBytes, long totalBytes) {
+    return Math.min(reserveBytes, totalBytes / SHARE) / 4;
+  }
 }

@@ -34,6 +34,7 @@ public final class SimDisk implements Disk {
   private final Rng rng;
   private final SimDirectories names = new SimDirectories();
   private final SimFileSystem system = new SimFileSystem(names);
+  private long volumeId;
   private int powerLosses;
   private boolean outOfFiles;
   private OptionalInt segmentDescriptors = OptionalInt.empty();
@@ -410,5 +411,15 @@ public final class SimDisk implements Disk {
   @Override
   public long totalBytes() {
     return system.totalBytes();
+  }
+
+  /** Sets the ID of the file system, which is 0 by default. */
+  public void setVolumeId(long id) {
+    volumeId = id;
+  }
+
+  @Override
+  public long volumeId() {
+    return volumeId;
   }
 }

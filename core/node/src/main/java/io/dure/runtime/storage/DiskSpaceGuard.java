@@ -2,6 +2,8 @@ package io.dure.runtime.storage;
 
 import io.dure.base.Disk;
 import io.dure.base.DiskReserve;
+import io.dure.model.DiskReport;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -43,6 +45,8 @@ public final class DiskSpaceGuard {
 
   private final AtomicLong freeBytes = new AtomicLong();
   private long claimedBytes;
+  private final long copyFloor;
+  private volatile Optional<DiskReport> report = Optional.empty();
   private volatile long refreshBelow;
   private volatile boolean low;
   private volatile boolean isMeasured;
@@ -62,6 +66,7 @@ public final class DiskSpaceGuard {
     long totalBytes = disk.totalBytes();
     this.sized = totalBytes > 0;
     this.reserve = DiskReserve.of(configuredReserve, totalBytes);
+    this.copyFloor = reserve + DiskReserve.copyMargin(reserve, totalBytes) / 2;
     refreshFreeSpace();
   }
 
@@ -76,7 +81,14 @@ public final class DiskSpaceGuard {
     long now = sized ? Math.max(0, disk.usableBytes() - unwritten) : Long.MAX_VALUE;
     freeBytes.set(now);
     // A query that fails returns 0 for both the free space and the size.
-    boolean succeeded = now > 0 || disk.totalBytes() > 0;
+    long totalBytes = disk.totalBytes();
+    boolean succeeded = now > 0 || totalBytes > 0;
+    if (sized && totalBytes > 0) {
+      report =
+          totalBytes == Long.MAX_VALUE
+              ? Optional.empty()
+              : Optional.of(new DiskReport(disk.volumeId(), totalBytes, now, reserve));
+    }
     if (!succeeded) {
       isMeasured = false;
     }
@@ -140,6 +152,18 @@ public final class DiskSpaceGuard {
    */
   public boolean isNearlyFull() {
     return low && isMeasured;
+  }
+
+  /** Returns the last successful reading; empty for a file system without a size. */
+  public Optional<DiskReport> report() {
+    return report;
+  }
+
+  /**
+   * Returns true if {@code bytes} may be written for a new replica, which stops before producers.
+   */
+  public boolean acceptsCopy(long bytes) {
+    return !isLow() && freeBytes.get() - bytes >= copyFloor;
   }
 
   /** Returns true if produced records are being rejected. */

@@ -51,12 +51,14 @@ public final class FileDisk implements Disk, AutoCloseable {
   private final FileChannel lockChannel;
   private final FileLock lock;
   private final ReservedFileDescriptors reservedDescriptors;
-  private final String bootId = readBootId();
+  private final String bootId = VolumeIds.bootId().orElseGet(() -> UUID.randomUUID().toString());
+  private final long volumeId;
   private volatile int blockBytes;
   private Optional<Boolean> directWrites = Optional.empty();
 
   private FileDisk(Path root, FileChannel lockChannel, FileLock lock) throws IOException {
     this.root = root;
+    this.volumeId = VolumeIds.of(root);
     this.fileNames = FileNames.of(root, LOCK_NAME);
     this.reservedDescriptors = new ReservedFileDescriptors(root);
     this.lockChannel = lockChannel;
@@ -411,12 +413,9 @@ public final class FileDisk implements Disk, AutoCloseable {
     return bootId;
   }
 
-  private static String readBootId() {
-    try {
-      return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
-    } catch (IOException unavailable) {
-      return UUID.randomUUID().toString();
-    }
+  @Override
+  public long volumeId() {
+    return volumeId;
   }
 
   @Override

@@ -115,4 +115,9 @@ abstract class ForwardingDisk implements Disk {
   public long totalBytes() {
     return disk.totalBytes();
   }
+
+  @Override
+  public long volumeId() {
+    return disk.volumeId();
+  }
 }

@@ -155,4 +155,13 @@ class DiskSpaceGuardTest {
     assertThat(guard.tryClaim(1_500)).isTrue();
     assertThat(guard.tryClaim(1)).isFalse();
   }
+
+  @Test
+  void copyStopsBeforeProducers() {
+    DiskSpaceGuard guard = withFreeBytes(1_200);
+
+    assertThat(guard.acceptsCopy(10)).isTrue();
+    assertThat(guard.acceptsCopy(199)).isFalse();
+    assertThat(guard.acceptsRecords(199)).isTrue();
+  }
 }

@@ -16,6 +16,7 @@ import io.dure.replication.ReplicaMessage;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.partition.replica.FirstWriteQueue.Creates;
 import io.dure.runtime.peer.PeerMessage;
+import io.dure.runtime.storage.DiskSpaceGuard;
 import io.dure.runtime.storage.LogDirectory;
 import java.util.Optional;
 
@@ -95,9 +96,12 @@ public final class ReplicaInbox {
    * lack of file descriptors during the append would take the replica offline.
    */
   private boolean canStore(int sizeBytes) {
-    LoopContext context = host.services().context();
-    if (host.isClosed()
-        || (!host.partition().isInternal() && !context.diskSpace().acceptsReplication(sizeBytes))) {
+    DiskSpaceGuard space = host.services().context().diskSpace();
+    boolean fits =
+        sizeBytes > 0 && host.isLearner()
+            ? space.acceptsCopy(sizeBytes)
+            : space.acceptsReplication(sizeBytes);
+    if (host.isClosed() || (!host.partition().isInternal() && !fits)) {
       return false;
     }
     try {
