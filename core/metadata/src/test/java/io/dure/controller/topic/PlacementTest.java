@@ -3,16 +3,27 @@ package io.dure.controller.topic;
 import static io.dure.controller.TestCluster.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.balance.BrokerDuty;
+import io.dure.balance.ImbalanceTolerance;
+import io.dure.balance.Layout;
+import io.dure.balance.Move;
+import io.dure.balance.Planner;
 import io.dure.base.LeaderRacks;
 import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
 import io.dure.controller.state.BrokerLoads;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.UUID;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -144,5 +155,56 @@ class PlacementTest {
             new Placement(six, new BrokerLoads(), List.of(), racks, LeaderRacks.NONE).place(4, 3))
         .allMatch(each -> each.stream().distinct().count() == 3)
         .allMatch(each -> each.stream().map(racks::get).distinct().count() == 2);
+  }
+
+  @Test
+  void balancerLeavesNewPartitionsInPlace() {
+    int changed = 0;
+    int placedPartitions = 0;
+    for (long seed = 0; seed < 100; seed++) {
+      var random = new SplittableRandom(seed);
+      List<NodeId> nodes = brokers(random.nextInt(3, 10));
+      Map<NodeId, String> racks = new HashMap<>();
+      if (random.nextBoolean()) {
+        nodes.forEach(it -> racks.put(it, "r" + it.value() % 3));
+      }
+      var brokers =
+          nodes.stream()
+              .map(it ->
+                  new Layout.Broker(it, Optional.ofNullable(racks.get(it)), BrokerDuty.OPEN, 0))
+              .toList();
+      Map<PartitionId, List<NodeId>> all = new LinkedHashMap<>();
+      for (int topic = 0; topic < 10; topic++) {
+        var loads = new BrokerLoads();
+        all.values().forEach(loads::add);
+        var id = new TopicId(new UUID(1, topic));
+        var placed =
+            new Placement(nodes, loads, List.of(), racks, LeaderRacks.NONE)
+                .place(random.nextInt(1, 20), random.nextInt(1, 4), _ -> true);
+        for (int i = 0; i < placed.size(); i++) {
+          all.put(new PartitionId(id, i), placed.get(i));
+        }
+        var partitions =
+            all.entrySet().stream()
+                .map(it ->
+                    new Layout.Partition(
+                        "t", it.getKey(), it.getValue(), 1, Layout.Hold.FREE, 0, 0))
+                .toList();
+        for (Move move :
+            Planner.plan(new Layout(brokers, partitions), ImbalanceTolerance.DEFAULT, 1_000)) {
+          all.put(move.partition(), move.to());
+          if (move.partition()
+              .topic()
+              .equals(
+                  id)) { // Unequal racks can leave an older topic uneven, for which a new replica
+            // is then swapped.
+            assertThat(move.added().isEmpty() || racks.size() % 3 != 0).as("%s", move).isTrue();
+            changed++;
+          }
+        }
+        placedPartitions += placed.size();
+      }
+    }
+    assertThat(changed).isLessThan(placedPartitions / 50);
   }
 }
