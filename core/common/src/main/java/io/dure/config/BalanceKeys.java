@@ -26,6 +26,12 @@ public final class BalanceKeys {
       KEYS.broker("balance.moves.per.broker", int32(1, 1_000), 4)
           .with(CLUSTER_WIDE)
           .text("The maximum number of concurrent moves to or from one broker.");
+  public static final Setting<Integer> DISK_LIMIT =
+      KEYS.broker("balance.disk.limit.percent", int32(10, 100), 80)
+          .with(RUNTIME_ONLY, CLUSTER_WIDE)
+          .requires(Feature.DURE_VERSION, 3)
+          .text(
+              "The disk usage up to which balancing adds replicas to a broker. Repairs may also use a quarter of the rest, and a broker sheds replicas beyond two fifths of it.");
   public static final Setting<Boolean> BALANCE_PLACED =
       KEYS.broker("balance.move.manually.placed", BOOLEAN, "false")
           .with(RUNTIME_ONLY, CLUSTER_WIDE)

@@ -64,6 +64,7 @@ public final class SettingPermissions {
             BackupKeys.RETENTION_MS,
             BalanceKeys.BALANCE,
             BalanceKeys.BALANCE_GRACE_MS,
+            BalanceKeys.DISK_LIMIT,
             BalanceKeys.BALANCE_PLACED,
             BalanceKeys.BALANCE_PLACED_LEGACY,
             BalanceKeys.DRAINED,
