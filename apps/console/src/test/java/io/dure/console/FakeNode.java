@@ -34,6 +34,7 @@ import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.model.BackupStatus;
+import io.dure.model.BalanceOutlook;
 import io.dure.model.MirrorPhase;
 import io.dure.model.MirrorSource;
 import io.dure.model.QueueProblem;
@@ -42,6 +43,7 @@ import io.dure.rpc.AdminRequest;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupRequest;
+import io.dure.rpc.BalanceReport;
 import io.dure.rpc.CompactionBacklog;
 import io.dure.rpc.ConsoleRequest;
 import io.dure.rpc.ConsoleRequest.Backlog;
@@ -111,6 +113,7 @@ public final class FakeNode
   public volatile Optional<BackupStatus> backup = Optional.empty();
 
   public volatile int plannedMoves = 1;
+  public BalanceOutlook outlook = new BalanceOutlook(Map.of(), List.of(), 0);
   public volatile List<Denial> denials = List.of();
 
   /**
@@ -382,6 +385,12 @@ public final class FakeNode
     }
     if (request instanceof BackupAdminRequest.DescribeBackup) {
       return backup.map(it -> (R) it);
+    }
+    if (request instanceof AdminRequest.DescribeBalance) {
+      return Optional.of(
+          (R)
+              new BalanceReport(
+                  true, Map.of(), Map.of(), List.of(), List.of(), Optional.of(outlook)));
     }
     if (request instanceof BackupRequest.MeasureTiers) {
       return Optional.of((R) new BackupAdminRequest.DescribeTiers.Response(Map.of()));

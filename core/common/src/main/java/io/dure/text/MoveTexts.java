@@ -62,6 +62,12 @@ public enum MoveTexts {
         "TOPIC_LEADERS_UNEVEN",
         "uneven leader counts for %s: broker %s has %s and broker %s has %s",
         "%s의 리더 수 불균형: 브로커 %s에 %s개, 브로커 %s에 %s개");
+    add("DISK_OVERFULL", "the disk of broker %s is nearly full", "브로커 %s의 디스크가 거의 찼습니다");
+    add(
+        "SENT_BYTES_UNEVEN",
+        "uneven traffic: broker %s sends %s KiB/s and broker %s sends %s KiB/s",
+        "트래픽 불균형: 브로커 %s 송신 %s KiB/s, 브로커 %s 송신 %s KiB/s");
+    // The reason of a controller of release 0.3.0.
     add(
         "TRAFFIC_UNEVEN",
         "uneven traffic: leaders on broker %s receive %s kB/s and leaders on broker %s"

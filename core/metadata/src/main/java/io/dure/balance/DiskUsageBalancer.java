@@ -6,11 +6,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Balances the disk usage of a group of brokers if it is clearly uneven. A large replica is swapped
- * with a small one so that replica counts do not change, or is moved alone if its broker has one
- * more replica than the other. Small differences are ignored, because sizes change constantly and a
- * move would cost more than it gains. Exchanges that copy a lot of data for little gain are also
- * skipped.
+ * Balances the disk usage of a group of brokers if it is clearly out of proportion to their
+ * capacities. A large replica is swapped with a small one so that replica counts do not change, or
+ * is moved alone if its broker has one more replica than the other. Small differences are ignored,
+ * because sizes change constantly and a move would cost more than it gains. Exchanges that copy a
+ * lot of data for little gain are also skipped.
  */
 final class DiskUsageBalancer {
   /** The maximum number of broker pairs to try. Each pair costs a pass over all their replicas. */
@@ -30,6 +30,7 @@ final class DiskUsageBalancer {
 
   private final LayoutDraft draft;
   private final BrokerGroup group;
+  private final double[] capacities;
 
   /**
    * The mean disk usage. Neither it nor {@link #toleranceBytes} is affected by the moves made here.
@@ -43,7 +44,13 @@ final class DiskUsageBalancer {
     this.group = group;
     this.draft = draft;
     mean = group.mean(draft::disk);
-    toleranceBytes = draft.tolerance().aboveMean(mean);
+    toleranceBytes = draft.tolerance().disk().aboveMean(mean);
+    capacities = draft.space().relativeCapacities(group);
+  }
+
+  /** Returns the bytes that would make a disk of the mean capacity as full as this broker's. */
+  private long usage(int broker) {
+    return (long) (draft.disk(broker) / capacities[broker]);
   }
 
   /**
@@ -58,14 +65,14 @@ final class DiskUsageBalancer {
   /** Returns whether anything was moved. */
   boolean run() {
     boolean moved = false;
-    var brokerRanking = new BrokerRanking(group, draft::disk, draft::replicaCount);
+    var brokerRanking = new BrokerRanking(group, this::usage, draft::replicaCount);
     for (int i = 0; i < MAX_PAIRS && !draft.isFull(); i++) {
       var pair = brokerRanking.next(toleranceBytes);
-      if (pair == null || draft.disk(pair.most()) <= mean + toleranceBytes) {
+      if (pair == null || usage(pair.most()) <= mean + toleranceBytes) {
         return moved;
       }
       // If both are above the mean, the second broker would only have to pass on what it receives.
-      Exchange best = draft.disk(pair.least()) < mean ? best(pair.most(), pair.least()) : null;
+      Exchange best = usage(pair.least()) < mean ? best(pair.most(), pair.least()) : null;
       if (best == null) {
         brokerRanking.exclude(pair);
       } else {
@@ -96,7 +103,9 @@ final class DiskUsageBalancer {
   private @Nullable Exchange best(int full, int empty) {
     int[] there = bySize(full);
     int[] back = bySize(empty);
-    long gap = draft.disk(full) - draft.disk(empty);
+    // Shifting half of this makes both disks equally full.
+    long gap =
+        (long) (2 * (usage(full) - usage(empty)) / (1 / capacities[full] + 1 / capacities[empty]));
     boolean mayGoAlone = draft.replicaCount(full) > draft.replicaCount(empty);
     Exchange best = null;
     // An exchange gains at most the size of the replica.
@@ -140,7 +149,7 @@ final class DiskUsageBalancer {
   }
 
   private long minGain(@Nullable Exchange best) {
-    return best == null ? draft.tolerance().bytes() / MIN_GAIN_DIVISOR : best.gain;
+    return best == null ? draft.tolerance().disk().amount() / MIN_GAIN_DIVISOR : best.gain;
   }
 
   private long gain(int p, int q, long gap) {

@@ -21,12 +21,20 @@ import java.util.TreeSet;
  * @param brokers the brokers, sorted by ID
  * @param partitions the partitions, grouped by topic
  */
-public record Layout(List<Broker> brokers, List<Partition> partitions) {
+public record Layout(List<Broker> brokers, List<Partition> partitions, Space space) {
   private static final int INTERNAL_REPLICATION_FACTOR = 3;
 
   public Layout {
     brokers = List.copyOf(brokers);
     partitions = List.copyOf(partitions);
+  }
+
+  public Layout(List<Broker> brokers, List<Partition> partitions) {
+    this(brokers, partitions, Space.UNLIMITED);
+  }
+
+  public Layout within(Space limited) {
+    return new Layout(brokers, partitions, limited);
   }
 
   /**
@@ -42,6 +50,7 @@ public record Layout(List<Broker> brokers, List<Partition> partitions) {
    * @param topic the name of the topic
    * @param replicas the replicas in preference order; the first is the preferred leader
    * @param targetReplicationFactor the target replication factor, if there are enough brokers
+   * @param bytesPerSecond the rate at which its leader sends records
    */
   public record Partition(
       String topic,
@@ -54,12 +63,19 @@ public record Layout(List<Broker> brokers, List<Partition> partitions) {
     public Partition {
       replicas = List.copyOf(replicas);
     }
+
+    String name() {
+      return topic + "-" + id.index();
+    }
   }
 
   /** The moves that are allowed for a partition. */
   public enum Hold {
     /** All moves are allowed. */
     FREE,
+
+    /** The leader was changed recently, so traffic must not change it again. */
+    RECENT,
 
     /** The replicas were assigned manually, and move only off a broker that is leaving. */
     PINNED,
@@ -116,9 +132,9 @@ public record Layout(List<Broker> brokers, List<Partition> partitions) {
                 each.id(),
                 replicas,
                 Math.max(replicas.size(), wanted),
-                hold,
+                hold == Hold.FREE && partitionWeights.keepsLeader(each.id()) ? Hold.RECENT : hold,
                 partitionWeights.bytes(each.id()),
-                partitionWeights.bytesPerSecond(each.id())));
+                partitionWeights.rates(each.id(), replicas.size()).sent()));
       }
     }
     return new Layout(brokers, partitions);

@@ -1,6 +1,7 @@
 package io.dure.balance;
 
 import io.dure.base.NodeId;
+import io.dure.metadata.DiskLimits.Mark;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -24,6 +25,7 @@ final class LayoutDraft {
   private static final int NO_RACK = -1;
 
   private final Layout layout;
+  private final DraftSpace space;
   private final ImbalanceTolerance imbalanceTolerance;
   private final int maxMoves;
   private final boolean[] open;
@@ -56,6 +58,7 @@ final class LayoutDraft {
 
   LayoutDraft(Layout layout, ImbalanceTolerance imbalanceTolerance, int maxMoves) {
     this.layout = layout;
+    this.space = new DraftSpace(layout);
     this.imbalanceTolerance = imbalanceTolerance;
     this.maxMoves = maxMoves;
     int brokers = layout.brokers().size();
@@ -237,6 +240,10 @@ final class LayoutDraft {
     return traffic[broker];
   }
 
+  DraftSpace space() {
+    return space;
+  }
+
   ImbalanceTolerance tolerance() {
     return imbalanceTolerance;
   }
@@ -283,10 +290,18 @@ final class LayoutDraft {
 
   // ---- allowed moves ----
 
-  /** Returns whether the partition may be moved to balance the cluster. */
+  /**
+   * Returns whether the partition may be moved to balance the cluster. A move could not complete
+   * while it still has a replica on a lost broker.
+   */
   boolean isFree(int p) {
     examined++;
-    return partition(p).hold() == Layout.Hold.FREE && isWithinBound(p);
+    for (int b : replicas[p]) {
+      if (!open[b] && duty(b) == BrokerDuty.LOST) {
+        return false;
+      }
+    }
+    return partition(p).hold() != Layout.Hold.PINNED && isMovable(p);
   }
 
   /** Returns whether the partition may be moved off a broker that is leaving. */
@@ -303,12 +318,20 @@ final class LayoutDraft {
   }
 
   /**
-   * Returns whether {@code to} may replace {@code from}. It must accept replicas, must not have a
-   * replica of the partition, must not increase the number of replicas that share a rack, and must
-   * not force the leader into a less preferred rack.
+   * Returns whether {@code to} may replace {@code from}. It must accept replicas, must have room,
+   * must not have a replica of the partition, must not increase the number of replicas that share a
+   * rack, and must not force the leader into a less preferred rack.
    */
   boolean fits(int p, int from, int to) {
-    return open[to] && !isOn(p, to) && fitsRack(p, from, to);
+    return open[to] && !isOn(p, to) && fitsRack(p, from, to) && hasRoom(p, from, to, Mark.BALANCE);
+  }
+
+  boolean hasRoom(int p, int from, int to, Mark mark) {
+    return space.room(from, to, mark) >= copiedBytes(p, to);
+  }
+
+  private long copiedBytes(int p, int to) {
+    return isNew(p, to) ? space.size(p) : 0;
   }
 
   /**
@@ -338,7 +361,7 @@ final class LayoutDraft {
   void replace(int p, int from, int to, Reason reason) {
     int[] now = replicas[p].clone();
     now[indexOf(now, from)] = to;
-    if (partition(p).hold() == Layout.Hold.FREE) {
+    if (partition(p).hold() != Layout.Hold.PINNED) {
       evenLeaders(now, to);
     }
     set(p, now, reason);
@@ -426,6 +449,7 @@ final class LayoutDraft {
 
   private void count(int p, int broker, int more) {
     replicaCount[broker] += more;
+    space.promise(broker, more * copiedBytes(p, broker));
     disk[broker] += more * partition(p).bytes();
     topicReplicaCount.add(topicOf[p], broker, more);
   }

@@ -15,18 +15,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Balances the preferred leaders of a group of brokers by reordering replicas, without copying
  * data. Brokers differ by at most one preferred leader, in total and, where possible, per topic.
- * Traffic is then balanced approximately.
  *
  * <p>A broker can lead only partitions of which it has a replica. The surplus of one broker may
  * therefore have to reach another through a chain of brokers, each of which gives up one partition
  * and takes over another.
  */
 final class LeaderBalancer {
-  /** An exchange for traffic must gain at least the tolerance divided by this number. */
-  private static final int MIN_GAIN_DIVISOR = 8;
-
-  private static final int MAX_EXCHANGES = 100;
-  private static final int MAX_CANDIDATES = 500;
 
   private final LayoutDraft draft;
   private final BrokerGroup group;
@@ -45,9 +39,7 @@ final class LeaderBalancer {
     while (found && !draft.isFull()) {
       found = topics();
     }
-    if (draft.tolerance().moves()) {
-      traffic();
-    }
+
     return changed;
   }
 
@@ -225,91 +217,5 @@ final class LeaderBalancer {
     if (back >= 0) {
       lead(back, from, reason);
     }
-  }
-
-  // ---- traffic ----
-
-  private void traffic() {
-    var brokerRanking = new BrokerRanking(group, draft::traffic, draft::leaderCount);
-    double mean = group.mean(draft::traffic);
-    long slack = draft.tolerance().trafficAboveMean(mean);
-    for (int i = 0; i < MAX_EXCHANGES && !draft.isFull(); i++) {
-      var pair = brokerRanking.next(slack);
-      if (pair == null || draft.traffic(pair.most()) <= mean + slack) {
-        return;
-      }
-      boolean idle = draft.traffic(pair.least()) < mean;
-      if (!idle || !exchange(pair.most(), pair.least(), slack / MIN_GAIN_DIVISOR)) {
-        brokerRanking.exclude(pair);
-      }
-    }
-  }
-
-  private boolean exchange(int busy, int idle, long leastGain) {
-    long gap = draft.traffic(busy) - draft.traffic(idle);
-    long best = leastGain;
-    int there = -1;
-    int back = -1;
-    int[] candidates = led(idle, busy, false);
-    boolean mayGoAlone = draft.leaderCount(busy) > draft.leaderCount(idle);
-    for (int p : led(busy, idle, true)) {
-      long alone = Math.min(rate(p), gap - rate(p));
-      if (mayGoAlone && alone > best && draft.topicGap(p, busy, idle) >= 1) {
-        best = alone;
-        there = p;
-        back = -1;
-      }
-      for (int q : candidates) {
-        long shifted = rate(p) - rate(q);
-        long gain = Math.min(shifted, gap - shifted);
-        if (gain > best && keepsTopicsEven(p, q, busy, idle)) {
-          best = gain;
-          there = p;
-          back = q;
-        }
-      }
-    }
-    if (there < 0) {
-      return false;
-    }
-    Reason reason =
-        Reason.of(
-            Reason.Code.TRAFFIC_UNEVEN,
-            draft.brokerId(busy),
-            draft.traffic(busy) >> 10,
-            draft.brokerId(idle),
-            draft.traffic(idle) >> 10);
-    lead(there, idle, reason);
-    if (back >= 0) {
-      lead(back, busy, reason);
-    }
-    return true;
-  }
-
-  private long rate(int p) {
-    return draft.partition(p).bytesPerSecond();
-  }
-
-  /**
-   * Returns the partitions that {@code leader} leads and that have a replica on {@code other},
-   * sorted by traffic.
-   */
-  private int[] led(int leader, int other, boolean busiestFirst) {
-    return Arrays.stream(draft.hosted(leader))
-        .filter(p -> draft.replicas(p)[0] == leader && draft.isOn(p, other) && draft.isFree(p))
-        .boxed()
-        .sorted((a, b) -> busiestFirst ? compare(b, a) : compare(a, b))
-        .limit(MAX_CANDIDATES)
-        .mapToInt(Integer::intValue)
-        .toArray();
-  }
-
-  private int compare(int p, int q) {
-    return Long.compare(rate(p), rate(q));
-  }
-
-  private boolean keepsTopicsEven(int p, int q, int busy, int idle) {
-    return draft.topicOf(p) == draft.topicOf(q)
-        || (draft.topicGap(p, busy, idle) >= 1 && draft.topicGap(q, idle, busy) >= 1);
   }
 }

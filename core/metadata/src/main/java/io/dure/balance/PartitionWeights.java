@@ -1,6 +1,7 @@
 package io.dure.balance;
 
 import io.dure.base.PartitionId;
+import io.dure.model.BalanceOutlook;
 
 /** The sizes and traffic of partitions. Unknown values are 0. */
 public interface PartitionWeights {
@@ -12,14 +13,22 @@ public interface PartitionWeights {
         }
 
         @Override
-        public long bytesPerSecond(PartitionId partition) {
-          return 0;
+        public BalanceOutlook.Rates rates(PartitionId partition, int replicas) {
+          return BalanceOutlook.Rates.NONE;
+        }
+
+        @Override
+        public boolean keepsLeader(PartitionId partition) {
+          return false;
         }
       };
 
   /** Returns the size of one replica on disk. */
   long bytes(PartitionId partition);
 
-  /** Returns the rate at which producers write to the partition. */
-  long bytesPerSecond(PartitionId partition);
+  /** Returns the traffic of the leader, if the partition has this many replicas. */
+  BalanceOutlook.Rates rates(PartitionId partition, int replicas);
+
+  /** See {@link Layout.Hold#RECENT}. */
+  boolean keepsLeader(PartitionId partition);
 }

@@ -22,9 +22,10 @@ public record Reason(Code code, List<String> values) {
     TOPIC_EXCHANGE,
     COPIES_UNEVEN,
     DISK_UNEVEN,
+    DISK_OVERFULL,
     LEADERS_UNEVEN,
     TOPIC_LEADERS_UNEVEN,
-    TRAFFIC_UNEVEN
+    SENT_BYTES_UNEVEN
   }
 
   static Reason of(Code code, Object... values) {

@@ -1,8 +1,11 @@
 package io.dure.balance;
 
+import io.dure.metadata.DiskLimits.Mark;
+
 /**
  * Balances replica counts so that brokers differ by at most one replica, in total and, where both
- * are possible, per topic. Where racks prevent this, the counts are even within each rack.
+ * are possible, per topic. Where racks prevent this, the counts are even within each rack. A broker
+ * without room keeps fewer.
  *
  * <p>Every step either reduces the sum of squares of the brokers' total counts, or leaves it
  * unchanged and reduces that of one topic. The algorithm therefore terminates, and its result is
@@ -14,11 +17,13 @@ final class ReplicaCountBalancer {
   private final LayoutDraft draft;
   private final BrokerGroup open;
   private final CandidateIndex candidates;
+  private final double[] capacities;
   private boolean moved;
 
   ReplicaCountBalancer(LayoutDraft draft) {
     this.draft = draft;
     open = draft.openBrokers();
+    capacities = draft.space().relativeCapacities(open);
     candidates = CandidateIndex.ofAll(draft);
   }
 
@@ -76,7 +81,8 @@ final class ReplicaCountBalancer {
             b -> draft.topicReplicaCount(topic, b),
             draft::replicaCount,
             (from, to) ->
-                !offered.of(from, to).isEmpty()
+                hasRoom(from, to)
+                    && !offered.of(from, to).isEmpty()
                     && (draft.replicaCount(from) > draft.replicaCount(to)
                         || hasCandidates(to, from)));
     for (var pair = brokerRanking.next(1);
@@ -127,7 +133,10 @@ final class ReplicaCountBalancer {
       int from = pair.most();
       int to = pair.least();
       int p = -1;
-      for (int gap : new int[] {1, 0, ANY_GAP}) {
+      // A broker that lacks replicas because of its disk must not get all partitions of a new
+      // topic.
+      boolean isCrowded = draft.space().room(from, to, Mark.CROWDED) < 0;
+      for (int gap : isCrowded ? new int[] {1} : new int[] {1, 0, ANY_GAP}) {
         p = p >= 0 ? p : candidates.of(from, to).take(to, wantedBytes(to), gap, -1);
       }
       if (p < 0) {
@@ -154,7 +163,11 @@ final class ReplicaCountBalancer {
   }
 
   private boolean hasCandidates(int from, int to) {
-    return !candidates.of(from, to).isEmpty();
+    return hasRoom(from, to) && !candidates.of(from, to).isEmpty();
+  }
+
+  private boolean hasRoom(int from, int to) {
+    return draft.space().room(from, to, Mark.BALANCE) >= 0;
   }
 
   /**
@@ -166,9 +179,9 @@ final class ReplicaCountBalancer {
     for (int b = 0; b < draft.brokers(); b++) {
       copies += draft.isOpen(b) ? draft.replicaCount(b) : 0;
     }
-    double mean = open.mean(draft::disk);
+    double mean = open.mean(draft::disk) * capacities[broker];
     long missing = Math.max(1, copies / draft.openCount() - draft.replicaCount(broker));
-    long wanted = (long) mean - draft.tolerance().half().aboveMean(mean);
+    long wanted = (long) mean - draft.tolerance().aim().disk().aboveMean(mean);
     return Math.max(0, wanted - draft.disk(broker)) / missing;
   }
 }

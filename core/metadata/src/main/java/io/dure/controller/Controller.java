@@ -273,7 +273,10 @@ public final class Controller {
           active.partitionElections.onLost(active.liveness.onGone(e.node()));
       case ControllerEvent.BrokerWithdrawn e ->
           active.preferredLeaderElection.onWithdrawn(e.node());
-      case ControllerEvent.FullDisksReported e -> active.context.setFullDisks(e.nodes());
+      case ControllerEvent.DisksReported e -> {
+        active.context.setFullDisks(e.full());
+        active.context.placement().onDisksReported(e.reports());
+      }
       case ControllerEvent.Tick e -> {
         active.context.advanceTo(e.nowMs());
         active.partitionElections.onLost(active.liveness.tick());
@@ -363,7 +366,8 @@ public final class Controller {
       case Command.PurgeTopics c -> new DeletedTopics(context).purge(c);
       case Command.CreatePartitions c -> new PartitionCreations(context, assignments).create(c);
       case Command.AlterReassignments c ->
-          new Reassignments(context, active.partitionElections).alter(c);
+          new Reassignments(context, active.partitionElections)
+              .alter(c, active.balancerExecutor::sizeOf);
       case Command.ElectLeaders c ->
           new RequestedElections(context, active.partitionElections).elect(c);
       case Command.DescribeBalance _ ->

@@ -2,6 +2,8 @@ package io.dure.rpc;
 
 import static io.dure.text.ProgramName.DURE;
 
+import io.dure.codec.Tag;
+import io.dure.model.BalanceOutlook;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,13 +16,19 @@ import java.util.stream.Collectors;
  * @param loads empty until the leaders have reported to the active controller
  * @param plan the moves that have not started, in order
  * @param moving the moves in progress
+ * @param outlook empty from a controller of release 0.3.0
  */
 public record BalanceReport(
     boolean enabled,
     Map<Integer, String> brokers,
     Map<Integer, Load> loads,
     List<Move> plan,
-    List<Move> moving) {
+    List<Move> moving,
+    @Tag(0) Optional<BalanceOutlook> outlook) {
+  public Optional<BalanceOutlook.Broker> outlookOf(int broker) {
+    return outlook.map(it -> it.brokers().get(broker));
+  }
+
   /** Returns the number of brokers that could take the replicas of this one. */
   public long openBrokersExcept(int broker) {
     return brokers.entrySet().stream()

@@ -368,7 +368,7 @@ class PlannerPropertiesTest {
     for (long seed = 0; seed < SEEDS; seed++) {
       Random random = new Random(seed);
       Layout layout = skewed(random);
-      layout = Clusters.after(layout, Planner.plan(layout, ImbalanceTolerance.DEFAULT.half(), ALL));
+      layout = Clusters.after(layout, Planner.plan(layout, ImbalanceTolerance.DEFAULT.aim(), ALL));
       for (int i = 0; i < 20; i++) {
         Layout noisy =
             withLoads(
@@ -378,7 +378,7 @@ class PlannerPropertiesTest {
         checks++;
         if (!Planner.plan(noisy, ImbalanceTolerance.DEFAULT, ALL).isEmpty()) {
           found++;
-          List<Move> plan = Planner.plan(noisy, ImbalanceTolerance.DEFAULT.half(), ALL);
+          List<Move> plan = Planner.plan(noisy, ImbalanceTolerance.DEFAULT.aim(), ALL);
           long bytes = plan.stream().mapToLong(Move::bytes).sum();
           moved += (double) bytes / LongStream.of(diskUsage(noisy)).sum();
           layout = Clusters.after(layout, plan);
@@ -400,7 +400,7 @@ class PlannerPropertiesTest {
     long share = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
       Layout layout = skewed(new Random(seed));
-      layout = Clusters.after(layout, Planner.plan(layout, ImbalanceTolerance.DEFAULT.half(), ALL));
+      layout = Clusters.after(layout, Planner.plan(layout, ImbalanceTolerance.DEFAULT.aim(), ALL));
       int brokers = layout.brokers().size();
       layout = Clusters.plus(layout, Clusters.broker(brokers + 1, BrokerDuty.OPEN));
       List<Move> plan = Planner.plan(layout, ImbalanceTolerance.DEFAULT.withoutMoves(), ALL);

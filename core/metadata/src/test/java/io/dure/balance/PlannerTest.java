@@ -314,7 +314,7 @@ class PlannerTest {
 
     List<Move> moves = Planner.plan(layout, ImbalanceTolerance.DEFAULT, ALL);
 
-    assertThat(kinds(moves)).containsExactly(Reason.Code.TRAFFIC_UNEVEN);
+    assertThat(kinds(moves)).containsExactly(Reason.Code.SENT_BYTES_UNEVEN);
     assertThat(leaderCounts(after(layout, moves))).containsExactly(10, 10);
     assertThat(Planner.plan(after(layout, moves), ImbalanceTolerance.DEFAULT, ALL)).isEmpty();
   }

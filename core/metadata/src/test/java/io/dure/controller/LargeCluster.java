@@ -15,6 +15,8 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.format.MetadataCodec;
+import io.dure.model.DiskReport;
+import io.dure.model.LoadReport;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.nio.ByteBuffer;
@@ -29,6 +31,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
@@ -62,6 +65,7 @@ final class LargeCluster {
     this.observer = observer;
     takeOver(1);
     start(brokers);
+    step(disks());
   }
 
   ClusterImage image() {
@@ -160,6 +164,7 @@ final class LargeCluster {
       nowMs += TICK_MS;
       running.forEach(
           (node, process) -> inbox.add(new ControllerEvent.BrokerContacted(node, process, nowMs)));
+      inbox.add(disks());
       inbox.add(new ControllerEvent.Tick(nowMs));
       deliver();
     }
@@ -260,5 +265,26 @@ final class LargeCluster {
             broker(fence.to()).incarnation(),
             image.endOffset(),
             responses));
+  }
+
+  private ControllerEvent disks() {
+    return new ControllerEvent.DisksReported(
+        Set.of(),
+        running.keySet().stream()
+            .collect(
+                Collectors.toMap(
+                    it -> it, it -> new DiskReport(it.value(), 1L << 40, 1L << 39, 1L << 30))));
+  }
+
+  /** Lets the leaders report their partitions, in messages of the largest size. */
+  void reportLoads() {
+    partitions()
+        .collect(Collectors.groupingBy(it -> it.leader().orElseThrow()))
+        .forEach((leader, led) ->
+            led.stream()
+                .map(it -> new LoadReport(it.id(), 1 << 20, 1_000, 3_000, 300_000, true, 0))
+                .gather(Gatherers.windowFixed(500))
+                .forEach(loads -> inbox.add(new ControllerEvent.LoadsReported(leader, loads))));
+    deliver();
   }
 }

@@ -73,6 +73,9 @@ final class LargeClusterScenarios {
     while (cluster.image().partitionCount() + perTopic <= partitions) {
       cluster.create(1, perTopic);
     }
+    scenario = "Report and describe loads";
+    cluster.reportLoads();
+    cluster.execute(new Command.DescribeBalance());
     scenario = "Idle";
     cluster.runForMs(12_000);
   }

@@ -30,8 +30,8 @@ final class BrokerLifecycle {
   private final LoopContext context;
   private final MetadataHost metadata;
 
-  /** The connected peers, and whether the last heartbeat to each reported low disk space. */
-  private final Map<NodeId, Boolean> connected = new HashMap<>();
+  /** The connected peers, and the last heartbeat to each. */
+  private final Map<NodeId, PeerMessage.Heartbeat> connected = new HashMap<>();
 
   private int knownLeaderEpoch = -1;
   private long periods;
@@ -78,9 +78,22 @@ final class BrokerLifecycle {
   }
 
   private void sendHeartbeat(NodeId peer) {
-    boolean low = context.diskSpace().isLow();
-    connected.put(peer, low);
-    context.sender().send(peer, new PeerMessage.Heartbeat(context.settings().process(), low));
+    var heartbeat =
+        new PeerMessage.Heartbeat(
+            context.settings().process(),
+            context.diskSpace().isLow(),
+            context.diskSpace().report());
+    connected.put(peer, heartbeat);
+    context.sender().send(peer, heartbeat);
+  }
+
+  private boolean isOutdated(PeerMessage.Heartbeat last) {
+    return last.diskLow() != context.diskSpace().isLow()
+        || context
+            .diskSpace()
+            .report()
+            .flatMap(now -> last.disk().map(now::differsFrom))
+            .orElse(false);
   }
 
   private void sendHeartbeats() {
@@ -92,10 +105,9 @@ final class BrokerLifecycle {
     // this node is unfenced.
     boolean unconfirmed = !isServing();
     context.diskSpace().refreshFreeSpace();
-    boolean low = context.diskSpace().isLow();
     boolean repeats = ++periods % REPEAT_EVERY == 0;
-    connected.forEach((peer, reportedLow) -> {
-      if (!context.sender().removeContacted(peer) || unconfirmed || repeats || reportedLow != low) {
+    connected.forEach((peer, last) -> {
+      if (!context.sender().removeContacted(peer) || unconfirmed || repeats || isOutdated(last)) {
         sendHeartbeat(peer);
       }
     });

@@ -84,7 +84,7 @@ final class PeerEventRouter {
           onMetadataLoop(() -> brokerRpcClient.onResponse(from, m));
       case PeerMessage.Relayed m -> onMetadataLoop(() -> onRelayed(from, m));
       case PeerMessage.Heartbeat m -> {
-        metadataContext.peerLiveness().onDiskLowReported(from, m.diskLow());
+        metadataContext.peerLiveness().onHeartbeat(from, m);
         onMetadataLoop(() -> metadata.onAlive(from, m.process()));
       }
       case PeerMessage.Ping m ->

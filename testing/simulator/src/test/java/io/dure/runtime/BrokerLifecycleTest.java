@@ -7,6 +7,7 @@ import io.dure.runtime.peer.PeerMessage;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import io.dure.sim.SimNode;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -38,7 +39,9 @@ class BrokerLifecycleTest {
 
     // Twice, because the periodic heartbeat could correct one of them by coincidence.
     for (int i = 0; i < 2; i++) {
-      controller.node().onPeerMessage(broker, new PeerMessage.Heartbeat(previous, false));
+      controller
+          .node()
+          .onPeerMessage(broker, new PeerMessage.Heartbeat(previous, false, Optional.empty()));
       cluster.runUntil("the broker is fenced", 1_000, () -> !cluster.node(broker).isServing());
 
       long fencedMs =

@@ -34,7 +34,9 @@ class LoadBalancingTest {
   private static final int PARTITIONS = 12;
   private static final int MINUTES = 20;
   private static final ImbalanceTolerance THOUSANDTH =
-      new ImbalanceTolerance(true, 256 << 10, 0.2, 4 << 10, 0.5);
+      new ImbalanceTolerance(
+          new ImbalanceTolerance.Limit(true, 256 << 10, 0.2),
+          new ImbalanceTolerance.Limit(true, 1 << 10, 0.2));
 
   private final Random random = new Random(3);
   private final SimCluster cluster =
@@ -131,7 +133,7 @@ class LoadBalancingTest {
     List<Integer> heavy =
         IntStream.range(0, PARTITIONS).filter(p -> before.get(p).equals(busy)).boxed().toList();
 
-    write(6, p -> heavy.contains(p) ? 40_000 : 1_000);
+    write(7, p -> heavy.contains(p) ? 40_000 : 1_000);
 
     assertThat(heavy)
         .filteredOn(p -> client.leader(new PartitionId(topic, p)).equals(Optional.of(busy)))

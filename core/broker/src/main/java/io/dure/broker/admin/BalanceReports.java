@@ -37,7 +37,8 @@ public final class BalanceReports {
             brokers,
             loads,
             balance.moves().stream().map(BalanceReports::planned).toList(),
-            balance.ongoing().stream().map(BalanceReports::started).toList()));
+            balance.ongoing().stream().map(BalanceReports::started).toList(),
+            Optional.of(balance.outlook())));
   }
 
   private static BalanceReport.Move planned(Move move) {

@@ -61,6 +61,7 @@ public final class ClusterReports {
 
   /** Registers the handlers for requests from other nodes and from the console. */
   public void registerWith(RequestHandlers handlers) {
+    handlers.register(DescribeBalance.class, (_, respond) -> balance(home, respond));
     handlers.register(
         DescribeNode.class,
         (_, respond) -> blocking.execute(() -> respond.accept(Optional.of(status.get()))));

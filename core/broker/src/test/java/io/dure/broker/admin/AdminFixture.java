@@ -15,6 +15,7 @@ import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.CertificateAuthorities;
 import io.dure.broker.request.JoinTokens;
 import io.dure.controller.api.CommandResult;
+import io.dure.model.BalanceOutlook;
 import io.dure.model.LinkFailure;
 import io.dure.rpc.AdminRequest.Authorities;
 import io.dure.rpc.AdminRequest.CreateJoinToken;
@@ -74,7 +75,8 @@ public final class AdminFixture {
             Map.of(NodeId.of(2), BrokerDuty.DRAINED, NodeId.of(1), BrokerDuty.OPEN),
             Map.of(NodeId.of(1), new CommandResult.BrokerLoad(700, 9)),
             List.of(new Move("my-topic", partition, from, to, 700, List.of(reason))),
-            List.of(new CommandResult.OngoingReassignment("my-topic", 1, to, from, true)));
+            List.of(new CommandResult.OngoingReassignment("my-topic", 1, to, from, true)),
+            new BalanceOutlook(Map.of(), List.of(), 0));
     cluster.controllerRequests =
         new ControllerRequestHandler((_, done) -> done.accept(Optional.of(balance)), new FakeRng());
     cluster.principal = "User:ann";

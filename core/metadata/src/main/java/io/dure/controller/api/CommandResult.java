@@ -7,6 +7,7 @@ import io.dure.base.TopicId;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirroredPartition;
 import io.dure.metadata.TopicSettings;
+import io.dure.model.BalanceOutlook;
 import io.dure.security.Acl;
 import io.dure.wire.WireError;
 import java.util.List;
@@ -85,7 +86,8 @@ public sealed interface CommandResult {
       Map<NodeId, BrokerDuty> brokers,
       Map<NodeId, BrokerLoad> loads,
       List<Move> moves,
-      List<OngoingReassignment> ongoing)
+      List<OngoingReassignment> ongoing,
+      BalanceOutlook outlook)
       implements CommandResult {
     public Balance {
       brokers = Map.copyOf(brokers);

@@ -7,7 +7,10 @@ import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.metadata.ClusterImage;
+import io.dure.model.DiskReport;
+import io.dure.model.LoadReport;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -128,22 +131,14 @@ public sealed interface ControllerEvent {
   }
 
   /**
-   * A leader reports the sizes and the traffic of partitions. The report may be delayed, duplicated
+   * A broker reports the sizes and the traffic of partitions. The report may be delayed, duplicated
    * or lost.
    */
-  record LoadsReported(NodeId from, List<Load> loads) implements ControllerEvent {
+  record LoadsReported(NodeId from, List<LoadReport> loads) implements ControllerEvent {
     public LoadsReported {
       loads = List.copyOf(loads);
     }
   }
-
-  /**
-   * Size and traffic of one partition.
-   *
-   * @param bytes the size of one replica
-   * @param bytesPerSecond the rate at which producers write to its leader
-   */
-  record Load(PartitionId partition, long bytes, long bytesPerSecond) {}
 
   /** A leader reports that its epoch is open. Repeated until the metadata reflects it. */
   record OpenedReported(NodeId from, PartitionId partition, int epoch) implements ControllerEvent {}
@@ -172,10 +167,16 @@ public sealed interface ControllerEvent {
   /** The node has announced that it withdraws because of a stall. It is also reported as gone. */
   record BrokerWithdrawn(NodeId node) implements ControllerEvent {}
 
-  /** The brokers that currently reject produce requests because their disks are nearly full. */
-  record FullDisksReported(Set<NodeId> nodes) implements ControllerEvent {
-    public FullDisksReported {
-      nodes = Set.copyOf(nodes);
+  /**
+   * The disks of the brokers, as of their last heartbeats.
+   *
+   * @param full the brokers that reject produce requests because their disks are nearly full
+   */
+  record DisksReported(Set<NodeId> full, Map<NodeId, DiskReport> reports)
+      implements ControllerEvent {
+    public DisksReported {
+      full = Set.copyOf(full);
+      reports = Map.copyOf(reports);
     }
   }
 

@@ -1,11 +1,14 @@
 package io.dure.controller.balancer;
 
+import io.dure.balance.BrokerDuty;
 import io.dure.balance.ImbalanceTolerance;
 import io.dure.balance.Move;
-import io.dure.balance.PartitionWeights;
+import io.dure.balance.Planner;
 import io.dure.base.Identity;
 import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
 import io.dure.controller.api.BalanceSettings;
+import io.dure.controller.api.ControllerEffect;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.election.PartitionElections;
 import io.dure.controller.election.RequestedReplicationFactor;
@@ -13,10 +16,17 @@ import io.dure.controller.membership.BrokerUnregistration;
 import io.dure.controller.state.ControllerContext;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.DiskLimits;
+import io.dure.metadata.DiskLimits.Mark;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.PartitionImage;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Executes the planner's moves, a few at a time, as ordinary reassignments. No plan is stored: each
@@ -42,17 +52,38 @@ public final class BalancerExecutor {
   private boolean planning;
   private Optional<Pass> lastPass = Optional.empty();
 
-  /** The inputs of a plan. The plan does not change unless they do. */
+  /**
+   * The inputs of a plan. Sizes and rates change constantly, so only each check of the loads renews
+   * it for them.
+   */
   private record Pass(PlanInput input, ImbalanceTolerance tolerance) {
     boolean isSame(Pass other) {
       return Identity.same(input.image(), other.input.image())
           && input.duties().equals(other.input.duties())
-          && tolerance.equals(other.tolerance);
+          && tolerance.equals(other.tolerance)
+          && fullness().equals(other.fullness());
+    }
+
+    /** Returns what matters of the disks: the whole percentages, and the passed marks. */
+    private List<List<Object>> fullness() {
+      DiskLimits disks = input.disks();
+      return disks.reports().entrySet().stream()
+          .map(it ->
+              List.<Object>of(
+                  (int) (100.0 * it.getValue().usedBytes() / it.getValue().totalBytes()),
+                  disks.isAbove(it.getKey(), Mark.OVERFULL),
+                  disks.isAbove(it.getKey(), Mark.CRITICAL)))
+          .toList();
     }
   }
 
   /** A plan, and its moves that are within the {@link MoveLimits}. */
-  private record Plan(List<Move> moves, List<Move> admitted) {}
+  private record Plan(
+      ImbalanceTolerance tolerance,
+      List<Move> moves,
+      List<Move> admitted,
+      BrokerBytes bytes,
+      List<PartitionId> withoutSpace) {}
 
   public BalancerExecutor(ControllerContext context, PartitionElections partitionElections) {
     this.context = context;
@@ -68,6 +99,11 @@ public final class BalancerExecutor {
     loadBalancingTrigger.onLoadsReported(report);
   }
 
+  /** Returns the reported size of a partition, or 0. */
+  public long sizeOf(PartitionId partition) {
+    return loadBalancingTrigger.loads().latest().bytes(partition);
+  }
+
   /** Responds to a DescribeBalance command in a later step. */
   public void describe(long commandId) {
     dryRuns.request(commandId);
@@ -75,7 +111,7 @@ public final class BalancerExecutor {
 
   public void tick() {
     brokerDuties.tick();
-    loadBalancingTrigger.tick(this::input);
+    loadBalancingTrigger.tick(this::input, () -> lastPass = Optional.empty());
     long everyMs =
         context.settings().balance().checkIntervalMs()
             + context.image().partitionCount() / PARTITIONS_PER_MS;
@@ -85,11 +121,11 @@ public final class BalancerExecutor {
     lastCheckMs = context.nowMs();
     unregisterDecommissioned();
     var pass = new Pass(input(), loadBalancingTrigger.tolerance());
-    if (pass.input.settings().enabled() && lastPass.filter(pass::isSame).isEmpty()) {
+    if (lastPass.filter(pass::isSame).isEmpty()) {
       lastPass = Optional.of(pass);
       planning = true;
-      PartitionWeights weights = loadBalancingTrigger.weights();
-      context.compute(() -> plan(pass, weights), plan -> onPlanned(pass, plan));
+
+      context.compute(() -> plan(pass), plan -> onPlanned(pass, plan));
     }
   }
 
@@ -99,20 +135,97 @@ public final class BalancerExecutor {
         context.image(),
         brokerDuties.of(settings.graceMs()),
         settings,
-        context.settings().defaultReplicationFactor());
+        context.settings().defaultReplicationFactor(),
+        context.placement().disks(),
+        loadBalancingTrigger.loads());
   }
 
-  private static Plan plan(Pass pass, PartitionWeights weights) {
-    List<Move> moves = pass.input.plan(weights, pass.tolerance, PlanInput.MAX_PLANNED_MOVES);
-    return new Plan(moves, MoveLimits.admitted(moves, pass.input));
+  private static Plan plan(Pass pass) {
+    PlanInput input = pass.input;
+    var bytes = new BrokerBytes(input);
+    List<PartitionId> withoutSpace =
+        bytes.reassigned.stream()
+            .filter(it -> learnerWithoutSpace(it, input.disks()).isPresent())
+            .limit(PlanInput.MAX_PLANNED_MOVES)
+            .map(PartitionImage::id)
+            .toList();
+    if (!input.settings().enabled()) {
+      return new Plan(pass.tolerance.withoutMoves(), List.of(), List.of(), bytes, withoutSpace);
+    }
+    // A round of exchanges ends before the next one begins.
+    boolean isReordering = bytes.reassigned.stream().anyMatch(it -> it.learners().isEmpty());
+    ImbalanceTolerance tolerance =
+        isReordering
+            ? new ImbalanceTolerance(pass.tolerance.disk(), pass.tolerance.traffic().withoutMoves())
+            : pass.tolerance;
+    List<Move> moves =
+        Planner.nextRound(input.layout(bytes), tolerance, PlanInput.MAX_PLANNED_MOVES);
+    return new Plan(
+        tolerance, moves, MoveLimits.admitted(moves, input, bytes), bytes, withoutSpace);
+  }
+
+  private static Optional<NodeId> learnerWithoutSpace(PartitionImage partition, DiskLimits disks) {
+    // A move within one file system frees as much as it takes.
+    return partition.learners().stream()
+        .filter(node -> disks.isAbove(node, Mark.OVERFULL))
+        .filter(node ->
+            disks.isAbove(node, Mark.CRITICAL)
+                || (!partition.manuallyAssigned()
+                    && Collections.disjoint(disks.sharers(node), partition.removing())))
+        .findFirst();
   }
 
   private void onPlanned(Pass pass, Plan plan) {
     planning = false;
     lastCheckMs = context.nowMs();
-    loadBalancingTrigger.planned(pass.tolerance, plan.moves);
+    loadBalancingTrigger.onPlanned(plan.tolerance, plan.moves);
+    boolean isIdle = plan.bytes.reassigned.isEmpty();
+    boolean isBalanced =
+        isIdle
+            && plan.moves.isEmpty()
+            && pass.input.settings().enabled()
+            && !pass.input.duties().containsValue(BrokerDuty.ABSENT);
+    context
+        .placement()
+        .onPlanned(
+            plan.bytes.incoming,
+            isBalanced
+                ? pass.input.duties().entrySet().stream()
+                    .filter(it -> it.getValue() == BrokerDuty.OPEN)
+                    .map(Map.Entry::getKey)
+                    .collect(Collectors.toSet())
+                : Set.of());
+    if (isIdle && !plan.moves.isEmpty()) {
+      lastPass = Optional.empty(); // the moves may be waiting for their sizes
+    }
+    cancel(plan.withoutSpace);
     PlanInput now = input();
     start(plan.admitted.stream().filter(move -> pass.input.isStillValid(move, now)).toList());
+  }
+
+  /** Ends the copies whose disks have filled up since they began, which frees their space. */
+  private void cancel(List<PartitionId> copies) {
+    DiskLimits disks = context.placement().disks();
+    List<String> entries = new ArrayList<>();
+    for (PartitionImage partition :
+        copies.stream().flatMap(id -> context.image().partition(id).stream()).toList()) {
+      learnerWithoutSpace(partition, disks)
+          .ifPresent(node -> {
+            RequestedReplicationFactor.recordIfReduced(
+                context, partition, partition.target().size(), partition.replicas().size());
+            context.enqueue(new MetadataRecord.TargetSet(partition.id(), List.of()));
+            entries.add(
+                "canceled the copy of %s-%d to broker %d"
+                    .formatted(
+                        context.image().topic(partition.id().topic()).orElseThrow().name(),
+                        partition.id().index(),
+                        node.value()));
+          });
+    }
+    if (!entries.isEmpty()) {
+      context.flush();
+      context.emit(new ControllerEffect.Audit("a disk is nearly full", entries));
+    }
   }
 
   /** Starts the moves in one batch, because each batch copies the partition lists of its topics. */
@@ -123,6 +236,7 @@ public final class BalancerExecutor {
       RequestedReplicationFactor.recordIfReduced(
           context, partition, move.from().size(), move.to().size());
       context.enqueue(new MetadataRecord.TargetSet(move.partition(), move.to()));
+      loadBalancingTrigger.onStarted(move);
     }
     context.flush();
     for (Move move : moves) {

@@ -1,16 +1,22 @@
 package io.dure.controller.balancer;
 
+import io.dure.balance.ExplainedPlan;
 import io.dure.balance.ImbalanceTolerance;
-import io.dure.balance.PartitionWeights;
+import io.dure.balance.Move;
+import io.dure.base.NodeId;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.ControllerContext;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.metadata.TopicSettings;
+import io.dure.model.BalanceOutlook;
+import io.dure.model.BalanceOutlook.Kind;
+import io.dure.model.BalanceOutlook.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -31,6 +37,13 @@ final class DryRuns {
 
   private boolean running;
 
+  private record Result(
+      Map<NodeId, CommandResult.BrokerLoad> loads,
+      List<Move> moves,
+      List<CommandResult.OngoingReassignment> ongoing,
+      Map<Integer, BalanceOutlook.Broker> brokers,
+      List<Problem> problems) {}
+
   DryRuns(ControllerContext context, LoadBalancingTrigger trigger, Supplier<PlanInput> inputs) {
     this.context = context;
     this.trigger = trigger;
@@ -50,22 +63,56 @@ final class DryRuns {
     List<Long> commandIds = List.copyOf(waiting);
     waiting.clear();
     PlanInput input = inputs.get();
-    Optional<ReportedLoads> loads = trigger.knownLoads();
-    PartitionWeights weights = trigger.weights();
-    ImbalanceTolerance tolerance = trigger.dryRunTolerance();
+    ImbalanceTolerance tolerance = trigger.expectedTolerance();
+    NodeId self = context.self();
+    Map<String, String> defaults = context.settings().staticDefaults();
     context.compute(
         () ->
-            new CommandResult.Balance(
-                input.settings().enabled(),
-                input.duties(),
-                loads.map(known -> known.brokerLoads(input.image())).orElse(Map.of()),
-                input.plan(weights, tolerance, MAX_REPORTED),
-                ongoing(input.image())),
-        balance -> {
+            run(
+                input,
+                tolerance,
+                topic -> TopicSettings.effective(topic, input.image(), self, defaults)),
+        result -> {
+          var balance =
+              new CommandResult.Balance(
+                  input.settings().enabled(),
+                  input.duties(),
+                  result.loads,
+                  result.moves,
+                  result.ongoing,
+                  new BalanceOutlook(
+                      result.brokers, result.problems, trigger.delayMs(result.moves)));
           running = false;
           commandIds.forEach(id -> context.reply(id, balance));
           runNext();
         });
+  }
+
+  private static Result run(
+      PlanInput input,
+      ImbalanceTolerance tolerance,
+      Function<TopicImage, TopicSettings> settingsOf) {
+    ReportedLoads loads = input.loads().latest();
+    boolean isKnown = loads.covers(input.image());
+    var plan =
+        ExplainedPlan.of(
+            input.layout(new BrokerBytes(input)),
+            input.ifReported(tolerance),
+            input.ifReported(input.settings().imbalanceTolerance()),
+            MAX_REPORTED);
+    List<Problem> problems = new ArrayList<>(plan.problems());
+    boolean lacksDisk =
+        input.duties().keySet().stream()
+            .anyMatch(node -> input.image().isLive(node) && input.disks().report(node).isEmpty());
+    if (input.disks().hasSeparateDisks() && (!isKnown || lacksDisk)) {
+      problems.add(Problem.of(Kind.BALANCE_UNKNOWN, List.of(), List.of()));
+    }
+    return new Result(
+        isKnown ? loads.brokerLoads(input.image()) : Map.of(),
+        plan.moves(),
+        ongoing(input.image()),
+        BrokerOutlooks.of(input, plan.moves(), new DiskForecast(input, settingsOf)),
+        problems);
   }
 
   private static List<CommandResult.OngoingReassignment> ongoing(ClusterImage image) {

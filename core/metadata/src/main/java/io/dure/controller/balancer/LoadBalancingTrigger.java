@@ -2,174 +2,147 @@ package io.dure.controller.balancer;
 
 import io.dure.balance.ImbalanceTolerance;
 import io.dure.balance.Move;
-import io.dure.balance.PartitionWeights;
+import io.dure.balance.Planner;
 import io.dure.balance.Reason;
+import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.controller.api.BalanceSettings;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.state.ControllerContext;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Decides when disk usage and traffic are balanced. Sizes grow and traffic varies, so an imbalance
- * must persist for some time. It is then reduced to well below the tolerance in a single run, based
- * on the loads known at the start of the run. A long cooldown follows.
- *
- * <pre>
- *   Watching ── repeated imbalance ─▶ Rebalancing ── done or timed out ─▶ CoolingDown
- *       ◀─────────────────────────── cooldown expired ───────────────────────┘
- * </pre>
+ * Collects the loads, and checks them periodically. Disk usage and traffic have a watch each, so
+ * that uneven traffic never copies data.
  */
 final class LoadBalancingTrigger {
-  /** Number of consecutive checks that must find an imbalance. */
-  private static final int REQUIRED_CHECKS = 3;
-
   /**
-   * The maximum duration of a rebalancing, as a multiple of {@link
-   * BalanceSettings#loadCheckIntervalMs}. After that, the loads are too stale to continue.
+   * With 30 s between checks, an imbalance must last one minute for disks, and five for traffic.
    */
-  private static final int MAX_REBALANCING_INTERVALS = 60;
+  private static final int DISK_CHECKS = 3;
+
+  private static final int TRAFFIC_CHECKS = 11;
+
+  /** An hour, for which traffic does not change a partition's leader again. */
+  private static final int LEADER_KEPT_CHECKS = 120;
 
   /** The maximum number of erased partitions whose loads one tick discards. */
   private static final int DISCARDS_PER_TICK = 1_000;
 
   private final ControllerContext context;
+  private final ImbalanceWatch disks;
+  private final ImbalanceWatch traffic;
+  private final OverfullBrokers overfull = new OverfullBrokers();
   private ReportedLoads reported = ReportedLoads.EMPTY;
   private Iterator<PartitionId> erased = Collections.emptyIterator();
   private boolean checking;
-  private boolean known;
   private long nextCheckMs;
-  private State state = new State.Watching(0);
-
-  private sealed interface State {
-    /**
-     * @param found number of consecutive checks that have found an imbalance
-     */
-    record Watching(int found) implements State {}
-
-    record Rebalancing(ReportedLoads asOf, long endMs) implements State {}
-
-    record CoolingDown(long endMs) implements State {}
-  }
 
   /** The result of a check, which reads all partitions and therefore runs off the event loop. */
   private record Check(
-      ReportedLoads loads, boolean known, boolean imbalanced, List<PartitionId> erased) {}
+      ReportedLoads loads,
+      List<Move> moves,
+      Map<NodeId, OverfullBrokers.Reading> readings,
+      List<PartitionId> erased) {}
 
   LoadBalancingTrigger(ControllerContext context) {
     this.context = context;
-    nextCheckMs = context.nowMs() + settings().loadCheckIntervalMs();
+    disks = new ImbalanceWatch(context, Reason.Code.DISK_UNEVEN, DISK_CHECKS);
+    traffic = new ImbalanceWatch(context, Reason.Code.SENT_BYTES_UNEVEN, TRAFFIC_CHECKS);
+    nextCheckMs = context.nowMs() + intervalMs();
   }
 
-  private BalanceSettings settings() {
-    return context.settings().balance();
+  private long intervalMs() {
+    return context.settings().balance().loadCheckIntervalMs();
   }
 
   void onLoadsReported(ControllerEvent.LoadsReported report) {
-    reported = reported.with(report, context.image());
+    reported = reported.with(report, context.image(), context.nowMs());
   }
 
-  /** Returns the partition weights for the next plan. */
-  PartitionWeights weights() {
-    if (state instanceof State.Rebalancing rebalancing) {
-      return rebalancing.asOf;
-    }
-    return known ? reported : PartitionWeights.UNKNOWN;
-  }
-
-  /** Returns the sizes and traffic, if those of nearly all partitions are known. */
-  Optional<ReportedLoads> knownLoads() {
-    return known ? Optional.of(reported) : Optional.empty();
+  /** Returns the loads for the next plan. */
+  PlanLoads loads() {
+    return new PlanLoads(
+        reported,
+        disks.asOf().orElse(reported),
+        traffic.asOf().orElse(reported),
+        overfull.shedTo());
   }
 
   /** Returns the imbalance that the next plan tolerates. */
   ImbalanceTolerance tolerance() {
-    return state instanceof State.Rebalancing
-        ? settings().imbalanceTolerance().half()
-        : settings().imbalanceTolerance().withoutMoves();
+    return new ImbalanceTolerance(
+        disks.limit(ImbalanceTolerance::disk), traffic.limit(ImbalanceTolerance::traffic));
+  }
+
+  /** Returns the tolerance for the moves that will be made if the imbalance persists. */
+  ImbalanceTolerance expectedTolerance() {
+    return new ImbalanceTolerance(
+        disks.expectedLimit(ImbalanceTolerance::disk),
+        traffic.expectedLimit(ImbalanceTolerance::traffic));
+  }
+
+  /** Returns how long the last of these moves waits to see whether the imbalance lasts. */
+  long delayMs(List<Move> moves) {
+    return Math.max(disks.delayMs(moves), traffic.delayMs(moves));
   }
 
   /**
-   * Returns the imbalance that a dry run tolerates. A dry run shows the moves that will be made if
-   * the imbalance persists.
+   * @param checked runs after each check
    */
-  ImbalanceTolerance dryRunTolerance() {
-    return state instanceof State.Watching ? settings().imbalanceTolerance() : tolerance();
-  }
-
-  void tick(Supplier<PlanInput> inputs) {
+  void tick(Supplier<PlanInput> inputs, Runnable checked) {
     for (int i = 0; i < DISCARDS_PER_TICK && erased.hasNext(); i++) {
       reported = reported.without(erased.next());
     }
     if (!checking && context.nowMs() >= nextCheckMs) {
       checking = true;
       PlanInput input = inputs.get();
-      ReportedLoads loads = reported;
-      boolean watching = state instanceof State.Watching;
-      context.compute(() -> check(input, loads, watching), this::onChecked);
+      ImbalanceTolerance tolerance = expectedTolerance();
+      context.compute(
+          () -> check(input, tolerance),
+          check -> {
+            onChecked(check);
+            checked.run();
+          });
     }
   }
 
-  private static Check check(PlanInput input, ReportedLoads loads, boolean watching) {
-    boolean known = loads.covers(input.image());
-    ImbalanceTolerance tolerance = input.settings().imbalanceTolerance();
-    boolean imbalanced =
-        known
-            && watching
-            && hasLoadMoves(input.plan(loads, tolerance, PlanInput.MAX_PLANNED_MOVES));
-    return new Check(loads, known, imbalanced, loads.erased(input.image()));
+  private static Check check(PlanInput input, ImbalanceTolerance tolerance) {
+    ReportedLoads loads = input.loads().latest();
+    List<PartitionId> erased = loads.erased(input.image());
+    if (!loads.covers(input.image())) {
+      return new Check(loads, List.of(), Map.of(), erased);
+    }
+    var bytes = new BrokerBytes(input);
+    return new Check(
+        loads,
+        Planner.plan(input.layout(bytes), input.ifReported(tolerance), PlanInput.MAX_PLANNED_MOVES),
+        OverfullBrokers.read(input.disks(), bytes),
+        erased);
   }
 
   private void onChecked(Check check) {
-    long nowMs = context.nowMs();
     checking = false;
-    nextCheckMs = nowMs + settings().loadCheckIntervalMs();
-    known = check.known;
+    nextCheckMs = context.nowMs() + intervalMs();
     erased = check.erased.iterator();
-    switch (state) {
-      case State.Watching watching -> {
-        int found = check.imbalanced ? watching.found + 1 : 0;
-        long endMs = nowMs + settings().loadCheckIntervalMs() * MAX_REBALANCING_INTERVALS;
-        state =
-            found < REQUIRED_CHECKS
-                ? new State.Watching(found)
-                : new State.Rebalancing(check.loads, endMs);
-      }
-      case State.Rebalancing rebalancing -> {
-        if (nowMs >= rebalancing.endMs) {
-          startCooldown();
-        }
-      }
-      case State.CoolingDown coolingDown -> {
-        if (nowMs >= coolingDown.endMs) {
-          state = new State.Watching(0);
-        }
-      }
+    disks.onChecked(check.moves, check.loads);
+    traffic.onChecked(check.moves, check.loads);
+    overfull.onChecked(check.readings);
+  }
+
+  void onPlanned(ImbalanceTolerance tolerance, List<Move> moves) {
+    disks.onPlanned(tolerance.disk(), moves);
+    traffic.onPlanned(tolerance.traffic(), moves);
+  }
+
+  void onStarted(Move move) {
+    if (move.reasons().stream().anyMatch(it -> it.code() == Reason.Code.SENT_BYTES_UNEVEN)) {
+      reported =
+          reported.keepingLeader(
+              move.partition(), context.nowMs() + LEADER_KEPT_CHECKS * intervalMs());
     }
-  }
-
-  /**
-   * Ends the rebalancing if the last plan contains no move for disk usage or traffic, as no further
-   * improvement is possible. A plan that began before the rebalancing has ignored these loads.
-   */
-  void planned(ImbalanceTolerance tolerance, List<Move> moves) {
-    if (state instanceof State.Rebalancing && tolerance.moves() && !hasLoadMoves(moves)) {
-      startCooldown();
-    }
-  }
-
-  private void startCooldown() {
-    state = new State.CoolingDown(context.nowMs() + settings().cooldownMs());
-  }
-
-  private static boolean hasLoadMoves(List<Move> moves) {
-    return moves.stream()
-        .flatMap(move -> move.reasons().stream())
-        .map(Reason::code)
-        .anyMatch(code -> code == Reason.Code.DISK_UNEVEN || code == Reason.Code.TRAFFIC_UNEVEN);
   }
 }

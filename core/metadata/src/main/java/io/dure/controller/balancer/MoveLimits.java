@@ -3,13 +3,13 @@ package io.dure.controller.balancer;
 import io.dure.balance.Move;
 import io.dure.base.NodeId;
 import io.dure.metadata.PartitionImage;
-import io.dure.metadata.TopicImage;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Limits the number of concurrent reassignments. Reads all partitions, off the event loop. */
+/** Limits the number of concurrent reassignments. Runs off the event loop. */
 final class MoveLimits {
   /**
    * The maximum number of concurrent reassignments that copy no data, such as those that only
@@ -25,24 +25,30 @@ final class MoveLimits {
   private MoveLimits() {}
 
   /** Returns the moves that may start in addition to the reassignments in progress. */
-  static List<Move> admitted(List<Move> moves, PlanInput input) {
+  static List<Move> admitted(List<Move> moves, PlanInput input, BrokerBytes bytes) {
     var limits = new MoveLimits();
-    for (TopicImage topic : input.image().topics()) {
-      for (PartitionImage partition : topic.partitions()) {
-        if (!partition.target().isEmpty()) {
-          limits.countCopies(partition, stillCopying(partition));
-          limits.reorders += partition.learners().isEmpty() ? 1 : 0;
-        }
-      }
+    for (PartitionImage partition : bytes.reassigned) {
+      limits.countCopies(partition, stillCopying(partition));
+      limits.reorders += partition.learners().isEmpty() ? 1 : 0;
     }
     List<Move> admitted = new ArrayList<>();
     for (Move move : moves) {
       PartitionImage partition = input.image().partition(move.partition()).orElseThrow();
-      if (limits.admit(partition, move, input.settings().movesPerBroker())) {
+      if (isKnownToFit(move, input, bytes)
+          && limits.admit(partition, move, input.settings().movesPerBroker())) {
         admitted.add(move);
       }
     }
     return admitted;
+  }
+
+  /** The planner takes a size that is not reported yet for 0. Leaders report within seconds. */
+  private static boolean isKnownToFit(Move move, PlanInput input, BrokerBytes bytes) {
+    return !input.disks().hasSeparateDisks()
+        || move.added().stream()
+            .allMatch(node ->
+                input.loads().latest().has(move.partition())
+                    && Collections.disjoint(input.disks().sharers(node), bytes.receivingUnknown));
   }
 
   /**

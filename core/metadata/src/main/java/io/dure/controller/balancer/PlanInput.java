@@ -4,11 +4,11 @@ import io.dure.balance.BrokerDuty;
 import io.dure.balance.ImbalanceTolerance;
 import io.dure.balance.Layout;
 import io.dure.balance.Move;
-import io.dure.balance.PartitionWeights;
-import io.dure.balance.Planner;
+import io.dure.balance.Space;
 import io.dure.base.NodeId;
 import io.dure.controller.api.BalanceSettings;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.DiskLimits;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import java.util.List;
@@ -22,16 +22,29 @@ record PlanInput(
     ClusterImage image,
     Map<NodeId, BrokerDuty> duties,
     BalanceSettings settings,
-    int defaultReplicationFactor) {
+    int defaultReplicationFactor,
+    DiskLimits disks,
+    PlanLoads loads) {
   /** The number of moves that are planned at a time; not all of them may start immediately. */
   static final int MAX_PLANNED_MOVES = 100;
 
-  /** Runs the planner. This reads all partitions, so it must not run on the event loop. */
-  List<Move> plan(PartitionWeights weights, ImbalanceTolerance tolerance, int maxMoves) {
-    return Planner.plan(
-        Layout.of(image, duties, weights, defaultReplicationFactor, settings.movePlaced()),
-        tolerance,
-        maxMoves);
+  /** Reads all partitions, so it must not run on the event loop. */
+  Layout layout(BrokerBytes bytes) {
+    return Layout.of(image, duties, loads, defaultReplicationFactor, settings.movePlaced())
+        .within(new Space(disks, loads.latest()::bytes, bytes.incoming, loads.shedTo()));
+  }
+
+  /**
+   * Returns a tolerance without moves for the loads that too few leaders have reported. Reads all
+   * partitions.
+   */
+  ImbalanceTolerance ifReported(ImbalanceTolerance tolerance) {
+    if (loads.latest().coversFetches(image)) {
+      return tolerance;
+    }
+    return loads.latest().covers(image)
+        ? new ImbalanceTolerance(tolerance.disk(), tolerance.traffic().withoutMoves())
+        : tolerance.withoutMoves();
   }
 
   /**

@@ -9,11 +9,15 @@ import io.dure.controller.api.ControllerEvent;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.model.BalanceOutlook.Rates;
+import io.dure.model.LoadReport;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The sizes and traffic of partitions, as reported by their leaders. Immutable, so that plans can
@@ -29,49 +33,98 @@ final class ReportedLoads implements PartitionWeights {
   private static final int MIN_REPORTED_TENTHS = 9;
 
   /** Refers to the image's instance of the ID, so that the report's instance is not retained. */
-  private record Load(PartitionId partition, long bytes, long bytesPerSecond) {}
+  private record Load(
+      PartitionId partition,
+      long bytes,
+      long bytesPerSecond,
+      long fetchedBytesPerSecond,
+      int fetchWindowMs,
+      boolean isWrittenSteadily) {}
+
+  /** A partition whose leader traffic must not change before a time. */
+  private record Kept(PartitionId partition, long untilMs) {}
+
+  private static final Comparator<PartitionId> ORDER =
+      Comparator.comparing((PartitionId id) -> id.topic().value())
+          .thenComparingInt(PartitionId::index);
 
   static final ReportedLoads EMPTY =
-      new ReportedLoads(
-          SortedTree.empty(
-              Comparator.comparing((PartitionId id) -> id.topic().value())
-                  .thenComparingInt(PartitionId::index)));
+      new ReportedLoads(SortedTree.empty(ORDER), SortedTree.empty(ORDER), 0);
 
   private final SortedTree<PartitionId, Load> loads;
+  private final SortedTree<PartitionId, Kept> kept;
+  private final long nowMs;
 
-  private ReportedLoads(SortedTree<PartitionId, Load> loads) {
+  private ReportedLoads(
+      SortedTree<PartitionId, Load> loads, SortedTree<PartitionId, Kept> kept, long nowMs) {
     this.loads = loads;
+    this.kept = kept;
+    this.nowMs = nowMs;
   }
 
-  ReportedLoads with(ControllerEvent.LoadsReported report, ClusterImage image) {
-    SortedTree<PartitionId, Load> updated = loads;
-    for (ControllerEvent.Load load : report.loads()) {
-      Optional<PartitionId> led =
-          image
-              .partition(load.partition())
-              .filter(partition -> partition.leader().filter(report.from()::equals).isPresent())
-              .map(PartitionImage::id);
-      if (led.isPresent()) {
-        updated = updated.with(led.get(), new Load(led.get(), load.bytes(), load.bytesPerSecond()));
+  ReportedLoads with(ControllerEvent.LoadsReported report, ClusterImage image, long receivedMs) {
+    SortedTree<PartitionId, Load> newLoads = loads;
+    SortedTree<PartitionId, Kept> newKept = kept;
+    for (LoadReport load : report.loads()) {
+      PartitionImage partition = image.partition(load.partition()).orElse(null);
+      if (partition == null) {
+        continue;
+      }
+      PartitionId id = partition.id();
+      if (partition.leader().filter(report.from()::equals).isPresent()) {
+        newLoads = newLoads.with(id, merged(id, load));
+      }
+      if (load.leaderKeptMs() > 0) {
+        newKept = keeping(newKept, id, receivedMs + load.leaderKeptMs());
       }
     }
-    return new ReportedLoads(updated);
+    return new ReportedLoads(newLoads, newKept, receivedMs);
+  }
+
+  /**
+   * Followers see no fetches, so the old rate stays until a new leader has measured for as long.
+   */
+  private Load merged(PartitionId id, LoadReport load) {
+    Optional<Load> longer = loads.get(id).filter(old -> old.fetchWindowMs > load.fetchWindowMs());
+    return new Load(
+        id,
+        load.bytes(),
+        load.bytesPerSecond(),
+        longer.map(Load::fetchedBytesPerSecond).orElse(load.fetchedBytesPerSecond()),
+        longer.map(Load::fetchWindowMs).orElse(load.fetchWindowMs()),
+        load.isWrittenSteadily());
+  }
+
+  private static SortedTree<PartitionId, Kept> keeping(
+      SortedTree<PartitionId, Kept> kept, PartitionId id, long untilMs) {
+    return kept.get(id).filter(it -> it.untilMs >= untilMs).isPresent()
+        ? kept
+        : kept.with(id, new Kept(id, untilMs));
+  }
+
+  ReportedLoads keepingLeader(PartitionId partition, long untilMs) {
+    return new ReportedLoads(loads, keeping(kept, partition, untilMs), nowMs);
   }
 
   ReportedLoads without(PartitionId partition) {
-    return new ReportedLoads(loads.without(partition));
+    return new ReportedLoads(loads.without(partition), kept.without(partition), nowMs);
   }
 
   /** Returns the reported partitions that no longer exist. */
   List<PartitionId> erased(ClusterImage image) {
-    return loads.values().stream()
-        .map(Load::partition)
+    return Stream.concat(
+            loads.values().stream().map(Load::partition),
+            kept.values().stream().map(Kept::partition))
         .filter(id -> image.partition(id).isEmpty())
         .toList();
   }
 
   /** Returns whether every live leader has reported nearly all partitions that it leads. */
   boolean covers(ClusterImage image) {
+    return covers(image, _ -> true);
+  }
+
+  private boolean covers(ClusterImage image, Predicate<Load> isUsable) {
     Map<NodeId, int[]> knownAndAll = new HashMap<>();
     for (TopicImage topic : image.topics()) {
       for (PartitionImage partition : topic.partitions()) {
@@ -80,13 +133,22 @@ final class ReportedLoads implements PartitionWeights {
             .filter(image::isLive)
             .ifPresent(leader -> {
               int[] counts = knownAndAll.computeIfAbsent(leader, _ -> new int[2]);
-              counts[0] += loads.get(partition.id()).isPresent() ? 1 : 0;
+              counts[0] += loads.get(partition.id()).filter(isUsable).isPresent() ? 1 : 0;
               counts[1]++;
             });
       }
     }
     return knownAndAll.values().stream()
         .allMatch(counts -> counts[0] * 10L >= counts[1] * (long) MIN_REPORTED_TENTHS);
+  }
+
+  /** Like {@link #covers(ClusterImage)}, for the fetches, which release 0.3.0 does not report. */
+  boolean coversFetches(ClusterImage image) {
+    return covers(image, load -> load.fetchWindowMs > 0);
+  }
+
+  boolean has(PartitionId partition) {
+    return loads.get(partition).isPresent();
   }
 
   /** Returns the load of every registered broker. */
@@ -99,7 +161,7 @@ final class ReportedLoads implements PartitionWeights {
         partition.replicas().forEach(node -> add(sums, node, bytes, 0));
         partition
             .leader()
-            .ifPresent(leader -> add(sums, leader, 0, bytesPerSecond(partition.id())));
+            .ifPresent(leader -> add(sums, leader, 0, rates(partition.id(), 1).received()));
       }
     }
     return sums;
@@ -120,7 +182,26 @@ final class ReportedLoads implements PartitionWeights {
   }
 
   @Override
-  public long bytesPerSecond(PartitionId partition) {
-    return loads.get(partition).map(Load::bytesPerSecond).orElse(0L);
+  public Rates rates(PartitionId partition, int replicas) {
+    return loads
+        .get(partition)
+        .map(it ->
+            new Rates(
+                it.bytesPerSecond, it.fetchedBytesPerSecond + it.bytesPerSecond * (replicas - 1)))
+        .orElse(Rates.NONE);
+  }
+
+  /** Returns the write rate, or 0 if the writes have just begun or have paused. */
+  long steadyBytesPerSecond(PartitionId partition) {
+    return loads
+        .get(partition)
+        .filter(Load::isWrittenSteadily)
+        .map(Load::bytesPerSecond)
+        .orElse(0L);
+  }
+
+  @Override
+  public boolean keepsLeader(PartitionId partition) {
+    return kept.get(partition).filter(it -> it.untilMs > nowMs).isPresent();
   }
 }

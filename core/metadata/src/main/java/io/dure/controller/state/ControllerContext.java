@@ -50,6 +50,7 @@ public final class ControllerContext {
   private final ControllerSettings settings;
   private final MetadataAdmission admission;
   private final BrokerLoads loads = new BrokerLoads();
+  private final PlacementFacts placement = new PlacementFacts(this::image);
   private final LeaderCounts leaders = new LeaderCounts();
   private final RemovedReplicas removedReplicas;
   private final Backlog backlog;
@@ -124,6 +125,10 @@ public final class ControllerContext {
 
   public BrokerLoads loads() {
     return loads;
+  }
+
+  public PlacementFacts placement() {
+    return placement;
   }
 
   public long nowMs() {

@@ -6,9 +6,12 @@ import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.Work;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.DiskLimits;
+import io.dure.metadata.DiskLimits.Mark;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.wire.WireError;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -71,13 +74,39 @@ public final class Assignments {
     }
     // A drained, stopping or offline broker gets a replica only if there are not enough other
     // brokers.
-    List<NodeId> ring =
+    List<NodeId> candidates =
         open.size() >= replicationFactor ? open : live.size() >= replicationFactor ? live : known;
+    DiskLimits disks = context.placement().disksAfterCopies();
+    List<NodeId> ring = withRoom(candidates, replicationFactor, disks);
+    boolean isBalanced = context.placement().isBalanced(ring);
+    context.backlog().spend(Work.LOOKUP, known.size());
     context.backlog().spend(Work.LOOKUP, existing.size() + partitions * replicationFactor);
     List<List<NodeId>> replicas = existing.stream().map(PartitionImage::replicas).toList();
     return new Outcome.Placed(
         new Placement(ring, context.loads(), replicas, racks(), image.configs().leaderRacks())
-            .place(partitions, replicationFactor));
+            .place(
+                partitions,
+                replicationFactor,
+                node -> isBalanced && !disks.isAbove(node, Mark.CROWDED)));
+  }
+
+  /** Omits as many of the fuller brokers as the replication factor allows. */
+  private static List<NodeId> withRoom(
+      List<NodeId> brokers, int replicationFactor, DiskLimits disks) {
+    if (!disks.hasSeparateDisks()) {
+      return brokers;
+    }
+    for (Mark mark : List.of(Mark.BALANCE, Mark.OVERFULL, Mark.MANUAL)) {
+      List<NodeId> roomy = brokers.stream().filter(node -> !disks.isAbove(node, mark)).toList();
+      if (roomy.size() >= replicationFactor) {
+        return roomy;
+      }
+    }
+    return brokers.stream()
+        .sorted(Comparator.comparingLong((NodeId node) -> disks.room(node, Mark.MANUAL)).reversed())
+        .limit(replicationFactor)
+        .sorted()
+        .toList();
   }
 
   private Map<NodeId, String> racks() {

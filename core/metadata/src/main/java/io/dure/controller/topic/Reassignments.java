@@ -1,6 +1,7 @@
 package io.dure.controller.topic;
 
 import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.election.PartitionElections;
@@ -14,6 +15,7 @@ import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 /**
  * Starts and cancels reassignments. {@code VotingSetChanges} completes them once the new replicas
@@ -28,16 +30,25 @@ public final class Reassignments {
     this.partitionElections = partitionElections;
   }
 
-  public CommandJob alter(Command.AlterReassignments command) {
-    return CommandJob.forEach(
-        context,
-        command.partitions(),
-        each ->
-            new CommandResult.PartitionDecision(
-                each.topic(),
-                each.partition(),
-                alter(each, command.allowReplicationFactorChange())),
-        CommandResult.PartitionsDecided::new);
+  /**
+   * @param sizes the reported sizes of the partitions
+   */
+  public CommandJob alter(Command.AlterReassignments command, ToLongFunction<PartitionId> sizes) {
+    var space = new ReassignmentSpace(context, sizes);
+    CommandJob decisions =
+        CommandJob.forEach(
+            context,
+            command.partitions(),
+            each ->
+                new CommandResult.PartitionDecision(
+                    each.topic(),
+                    each.partition(),
+                    space
+                        .rejection(each)
+                        .orElseGet(() -> alter(each, command.allowReplicationFactorChange()))),
+            CommandResult.PartitionsDecided::new);
+    return new CommandJob(
+        space.measure(command.partitions()).then(decisions::job), decisions.result());
   }
 
   private CommandResult.Result alter(

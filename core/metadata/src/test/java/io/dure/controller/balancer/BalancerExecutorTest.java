@@ -8,24 +8,17 @@ import io.dure.balance.BrokerDuty;
 import io.dure.base.NodeId;
 import io.dure.config.BalanceKeys;
 import io.dure.controller.TestCluster;
-import io.dure.controller.api.BalanceSettings;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
-import io.dure.controller.api.ControllerEffect;
 import io.dure.controller.api.ControllerEvent;
-import io.dure.controller.api.ControllerSettings;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.PartitionImage;
-import io.dure.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -35,136 +28,7 @@ import org.junit.jupiter.api.Test;
  * Tests how the controller executes the planner's moves. The simulated brokers replicate and
  * respond immediately.
  */
-class BalancerExecutorTest {
-  private static final ControllerSettings SETTINGS =
-      ControllerSettings.DEFAULTS.withBalance(BalanceSettings.of(5_000, 2, 500));
-
-  private static final long GB = 1L << 30;
-
-  private TestCluster cluster = TestCluster.of(3, SETTINGS);
-  private final List<Integer> live = new ArrayList<>(List.of(1, 2, 3));
-  private int maxConcurrentMoves;
-  private int epochs;
-
-  /** The number of epoch changes in each second. */
-  private final TreeMap<Long, Integer> changes = new TreeMap<>();
-
-  /** The size and traffic of each partition, as reported by its leader. */
-  private ToLongFunction<PartitionImage> bytes = _ -> 0;
-
-  private ToLongFunction<PartitionImage> rates = _ -> 0;
-
-  private void join(int node) {
-    cluster.register(node);
-    live.add(node);
-  }
-
-  private void kill(int node) {
-    live.remove((Integer) node);
-    cluster.disconnect(node);
-  }
-
-  private void create(String name, int partitions) {
-    assertThat(cluster.create(name, partitions, -1).result().isDone()).isTrue();
-    advanceTime(200);
-  }
-
-  /**
-   * Advances the time. Every live broker responds to fence requests, catches up immediately, and
-   * reports its epochs as open.
-   */
-  private void advanceTime(long ms) {
-    for (long until = cluster.nowMs + ms; cluster.nowMs < until; ) {
-      cluster.advanceTime(50, live.stream().mapToInt(Integer::intValue).toArray());
-      long copying =
-          partitions().stream()
-              .flatMap(partition ->
-                  partition.learners().stream().filter(node -> !partition.inSync().contains(node)))
-              .count();
-      maxConcurrentMoves = (int) Math.max(maxConcurrentMoves, copying);
-      int epochs = partitions().stream().mapToInt(PartitionImage::epoch).sum();
-      if (epochs > this.epochs) {
-        changes.merge(cluster.nowMs / 1_000, epochs - this.epochs, Integer::sum);
-        this.epochs = epochs;
-      }
-      simulateBrokers();
-    }
-  }
-
-  private List<PartitionImage> partitions() {
-    return cluster.image.topics().stream()
-        .map(TopicImage::partitions)
-        .flatMap(List::stream)
-        .toList();
-  }
-
-  private void simulateBrokers() {
-    List<ControllerEffect.SendFence> asked = List.copyOf(cluster.fences);
-    cluster.fences.clear();
-    for (ControllerEffect.SendFence fence : asked) {
-      if (live.contains(fence.to().value())) {
-        for (ControllerEffect.PartitionFence of : fence.fences()) {
-          cluster.respondToFence(fence.to().value(), of.partition(), of.epoch(), 0, 10);
-        }
-      }
-    }
-    for (PartitionImage partition : partitions()) {
-      if (partition.leader().filter(leader -> live.contains(leader.value())).isPresent()) {
-        NodeId leader = partition.leader().get();
-        List<NodeId> inSync =
-            partition.members().stream().filter(each -> live.contains(each.value())).toList();
-        cluster.step(
-            new ControllerEvent.InSyncReported(
-                leader, partition.id(), partition.epoch(), Set.copyOf(inSync)));
-        cluster.step(new ControllerEvent.OpenedReported(leader, partition.id(), partition.epoch()));
-      }
-    }
-  }
-
-  private void set(ConfigResource resource, String key, String value) {
-    change(resource, key, Command.Change.SET, value);
-  }
-
-  private void change(ConfigResource resource, String key, Command.Change how, String value) {
-    CommandResult.ConfigsAltered response =
-        (CommandResult.ConfigsAltered)
-            cluster.execute(
-                new Command.AlterConfigs(
-                    List.of(
-                        new Command.Alteration(
-                            new Command.ConfigTarget.Of(resource),
-                            false,
-                            List.of(new Command.ConfigChange(key, how, value)))),
-                    false));
-    assertThat(response.resources()).containsExactly(CommandResult.Result.DONE);
-  }
-
-  private void list(String key, int broker) {
-    change(ConfigResource.ALL_BROKERS, key, Command.Change.APPEND, Integer.toString(broker));
-  }
-
-  private void unlist(String key, int broker) {
-    change(ConfigResource.ALL_BROKERS, key, Command.Change.SUBTRACT, Integer.toString(broker));
-  }
-
-  private int[] replicaCounts(int brokers) {
-    return IntStream.rangeClosed(1, brokers)
-        .map(b -> (int) partitions().stream().filter(p -> p.replicas().contains(node(b))).count())
-        .toArray();
-  }
-
-  private int[] leaderCounts(int brokers) {
-    return IntStream.rangeClosed(1, brokers)
-        .map(b ->
-            (int)
-                partitions().stream().filter(p -> p.leader().equals(Optional.of(node(b)))).count())
-        .toArray();
-  }
-
-  private boolean noMovesInProgress() {
-    return partitions().stream().noneMatch(PartitionImage::isChanging);
-  }
-
+class BalancerExecutorTest extends BalancedCluster {
   @Test
   void newBrokerReceivesFewReplicasAtATime() {
     create("t", 12);
@@ -475,15 +339,6 @@ class BalancerExecutorTest {
 
   // ---- disk usage and traffic ----
 
-  private void reportLoad(PartitionImage partition, NodeId by) {
-    cluster.step(
-        new ControllerEvent.LoadsReported(
-            by,
-            List.of(
-                new ControllerEvent.Load(
-                    partition.id(), bytes.applyAsLong(partition), rates.applyAsLong(partition)))));
-  }
-
   private void advanceReportingLoads(long ms) {
     for (long until = cluster.nowMs + ms; cluster.nowMs < until; ) {
       partitions()
@@ -522,10 +377,6 @@ class BalancerExecutorTest {
 
   private List<List<NodeId>> replicas() {
     return partitions().stream().map(PartitionImage::replicas).toList();
-  }
-
-  private CommandResult.Balance describeBalance() {
-    return (CommandResult.Balance) cluster.execute(new Command.DescribeBalance());
   }
 
   @Test
@@ -658,7 +509,7 @@ class BalancerExecutorTest {
   void busyLeadersAreSwappedWithIdleLeaders() {
     create("t", 12);
     rates = partition -> partition.id().index() % 3 == 0 ? 30L << 20 : 1L << 20;
-    advanceReportingLoads(180_000);
+    advanceReportingLoads(380_000);
 
     assertThat(leaderCounts(3)).containsExactly(4, 4, 4);
     for (int b = 1; b <= 3; b++) {

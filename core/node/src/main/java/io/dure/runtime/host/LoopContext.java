@@ -2,10 +2,12 @@ package io.dure.runtime.host;
 
 import io.dure.base.Clock;
 import io.dure.base.Disk;
+import io.dure.base.NodeId;
 import io.dure.log.index.IndexCache;
 import io.dure.log.index.LogFiles;
 import io.dure.memory.MemoryBudget;
 import io.dure.memory.MemoryBudgets;
+import io.dure.model.DiskReport;
 import io.dure.runtime.durability.DurabilityContext;
 import io.dure.runtime.durability.Journal;
 import io.dure.runtime.durability.LogOpener;
@@ -20,6 +22,7 @@ import io.dure.runtime.storage.DirectoryLocks;
 import io.dure.runtime.storage.DiskSpaceGuard;
 import io.dure.runtime.storage.FileReaper;
 import io.dure.runtime.storage.NewDirectories;
+import java.util.Optional;
 
 /**
  * The resources shared by the hosts of one event loop: the loop, the disk and the channels to other
@@ -94,5 +97,10 @@ public record LoopContext(
   public RuntimeException failed(Object what, RuntimeException e) {
     fatal.stop(what + " failed: " + e.getMessage(), e);
     return e;
+  }
+
+  /** Returns the last known state of the disk of this node or another. */
+  public Optional<DiskReport> diskOf(NodeId node) {
+    return node.equals(settings().self()) ? diskSpace().report() : peerLiveness().disk(node);
   }
 }

@@ -3,6 +3,7 @@ package io.dure.runtime.metadata;
 import io.dure.base.NodeId;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.metadata.ClusterImage;
+import io.dure.model.DiskReport;
 import io.dure.runtime.host.LoopContext;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Tracks the processes of other brokers as observed by this node, and reports to the local
@@ -74,14 +76,17 @@ final class BrokerProcesses {
     }
   }
 
-  /** Reports the brokers whose last heartbeat reported a full disk, and this one if it has one. */
-  void reportFullDisks() {
+  /** Reports the disk of this broker, and those of the others as of their last heartbeats. */
+  void reportDisks() {
     Set<NodeId> full = new HashSet<>(processes.keySet());
     full.removeIf(node -> !context.peerLiveness().diskIsLow(node));
     if (context.diskSpace().isLow()) {
       full.add(context.settings().self());
     }
-    controller.submit(new ControllerEvent.FullDisksReported(full));
+    Map<NodeId, DiskReport> reports = new HashMap<>();
+    Stream.concat(processes.keySet().stream(), Stream.of(context.settings().self()))
+        .forEach(node -> context.diskOf(node).ifPresent(it -> reports.put(node, it)));
+    controller.submit(new ControllerEvent.DisksReported(full, reports));
   }
 
   void onLeader(NodeId leader) {
@@ -97,7 +102,7 @@ final class BrokerProcesses {
    * @param timeoutFactor the factor by which the quorum currently extends its timeouts
    */
   void reportGone(int timeoutFactor) {
-    reportFullDisks(); // before the first elections are decided
+    reportDisks(); // before the first elections are decided
     gone.forEach(node -> controller.submit(new ControllerEvent.BrokerGone(node)));
     processes.forEach((node, process) -> {
       if (!gone.contains(node) && isReplaced(node, process)) {

@@ -11,7 +11,7 @@ public final class ControllerEventMapper {
   public static ControllerEvent event(NodeId from, PeerMessage.ToController message) {
     return switch (message) {
       case PeerMessage.Fenced m -> fenceResponses(from, m);
-      case PeerMessage.Loads m -> loadsReported(from, m);
+      case PeerMessage.Loads m -> new ControllerEvent.LoadsReported(from, m.partitions());
       case PeerMessage.InSync m ->
           new ControllerEvent.InSyncReported(from, m.partition(), m.epoch(), m.replicas());
       case PeerMessage.Opened m ->
@@ -37,15 +37,6 @@ public final class ControllerEventMapper {
                     each.start(),
                     each.end(),
                     each.assurance()))
-            .toList());
-  }
-
-  private static ControllerEvent loadsReported(NodeId from, PeerMessage.Loads loads) {
-    return new ControllerEvent.LoadsReported(
-        from,
-        loads.partitions().stream()
-            .map(each ->
-                new ControllerEvent.Load(each.partition(), each.bytes(), each.bytesPerSecond()))
             .toList());
   }
 }

@@ -318,7 +318,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
           new ControllerEvent.BrokerContacted(self, context.settings().process(), nowMs));
       publishVoters();
       controller.submit(new ControllerEvent.RoundTripMeasured(roundTrips.longestMs()));
-      processes.reportFullDisks();
+      processes.reportDisks();
       controller.submit(new ControllerEvent.Tick(nowMs));
     }
     published.onTick(nowMs, quorum.inContactSinceMs());

@@ -1,17 +1,19 @@
 package io.dure.runtime.partition;
 
+import io.dure.base.PartitionId;
+import io.dure.model.LoadReport;
 import io.dure.runtime.partition.replica.PartitionLoad;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.runtime.partition.replica.ReplicaServices;
 import io.dure.runtime.peer.PeerMessage;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Reports the size and write rate of the partitions led by one event loop to the controller. It
- * scans all partitions in rounds, a subset every second, and reports those that have changed
+ * Reports the size and traffic of the partitions led by one event loop to the controller. It scans
+ * all partitions in rounds, a subset every second, and reports those that have changed
  * significantly. Accessed only from that loop.
  *
  * <p>Reports are not acknowledged, and a new controller starts without any. All partitions are
@@ -31,7 +33,7 @@ final class LoadReporter {
   private static final int MAX_ROUNDS_BETWEEN = 32;
 
   private final ReplicaServices services;
-  private final Supplier<Collection<ReplicaHost>> hosts;
+  private final Supplier<Map<PartitionId, ReplicaHost>> hosts;
   private final long roundMs;
   private final long intervalMs;
   private List<ReplicaHost> round = List.of();
@@ -45,7 +47,8 @@ final class LoadReporter {
    *
    * @param roundMs the duration of a round, unless there are too many partitions
    */
-  LoadReporter(ReplicaServices services, Supplier<Collection<ReplicaHost>> hosts, long roundMs) {
+  LoadReporter(
+      ReplicaServices services, Supplier<Map<PartitionId, ReplicaHost>> hosts, long roundMs) {
     this.services = services;
     this.hosts = hosts;
     this.roundMs = roundMs;
@@ -58,7 +61,7 @@ final class LoadReporter {
     }
     nextMs = nowMs + intervalMs;
     beginRoundIfDue();
-    var changed = new ArrayList<PeerMessage.LoadOf>();
+    var changed = new ArrayList<LoadReport>();
     int share = (int) (round.size() * intervalMs / roundMs) + 1;
     int until = Math.min(round.size(), roundAt + Math.min(share, MAX_PER_PERIOD));
     for (; roundAt < until; roundAt++) {
@@ -78,7 +81,8 @@ final class LoadReporter {
     controllerEpoch = epoch;
     rounds = newController ? 0 : rounds;
     if (newController || roundAt >= round.size()) {
-      round = List.copyOf(hosts.get());
+      round = List.copyOf(hosts.get().values());
+      services.traffic().retainFetched(hosts.get().keySet());
       roundAt = 0;
       rounds++;
     }
@@ -90,16 +94,19 @@ final class LoadReporter {
         : rounds % MAX_ROUNDS_BETWEEN == 0;
   }
 
-  private void collect(ReplicaHost host, long nowMs, List<PeerMessage.LoadOf> changed) {
-    PartitionLoad load = host.load();
-    load.measure(nowMs, host.isLearner());
-    if (!host.partition().isOpened() || !load.isKnown(roundMs)) {
-      return;
-    }
-    long bytes = host.log().sizeBytes();
-    if (reportsAll() || load.hasChangedSignificantly(bytes)) {
-      changed.add(new PeerMessage.LoadOf(host.id(), bytes, load.bytesPerSecond()));
-      load.onReported(bytes);
-    }
+  private void collect(ReplicaHost host, long nowMs, List<LoadReport> changed) {
+    PartitionLoad.Duty other =
+        host.isLearner() ? PartitionLoad.Duty.LEARNER : PartitionLoad.Duty.FOLLOWER;
+    boolean leads = host.partition().isOpened();
+    host.load()
+        .measure(
+            nowMs,
+            roundMs,
+            leads ? PartitionLoad.Duty.LEADER : other,
+            services.traffic().takeFetched(host.id()),
+            host.partition().image().replicas());
+    host.load()
+        .takeReport(host.id(), host.log().sizeBytes(), roundMs, reportsAll())
+        .ifPresent(changed::add);
   }
 }

@@ -75,7 +75,7 @@ public final class LoopReplicas {
             this::hosts, () -> context.peerLiveness().allReachable(image().brokers()));
     this.compactor = new Compactor(context, brokerRequests, this::compactionCheckMs, this::hosts);
     this.scrubber = new Scrubber(context, brokerRequests, this::hosts, metrics().scrub());
-    this.loads = new LoadReporter(services, this::hosts, context.settings().loadRoundMs());
+
     this.producerMemory =
         new ProducerMemory(
             context.memory(),
@@ -86,6 +86,7 @@ public final class LoopReplicas {
                 hosts().stream().filter(h -> !h.isClosed()).map(h -> h.log().evictableProducers()));
     this.producerAdmission = new ProducerAdmission(producerMemory, () -> hosts().size());
     this.assigned = new AssignedReplicas(services, owned, new Callbacks(), ticker, producerMemory);
+    this.loads = new LoadReporter(services, assigned::open, context.settings().loadRoundMs());
     this.fences = new FenceHandler(context, assigned);
   }
 

@@ -256,7 +256,7 @@ public final class PartitionRouter implements Partitions {
 
   @Override
   public void countFetched(PartitionId partition, long bytes) {
-    ownerOf(partition).traffic().fetched(partition.topic(), bytes);
+    ownerOf(partition).traffic().fetched(partition, bytes);
   }
 
   @Override

@@ -5,9 +5,11 @@ import io.dure.base.Clock;
 import io.dure.base.NodeId;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
+import io.dure.model.DiskReport;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -46,6 +48,7 @@ public final class PeerLiveness {
 
     private volatile long slowMs = NEVER;
     private volatile boolean diskLow;
+    private volatile Optional<DiskReport> disk = Optional.empty();
     private final AdaptiveTimeout adaptiveTimeout =
         new AdaptiveTimeout(SILENCE_MS, MAX_DOUBLINGS); // guarded by its own monitor
 
@@ -119,8 +122,16 @@ public final class PeerLiveness {
     return state.heardMs >= sinceMs && state.slowMs < state.heardMs - SILENCE_MS;
   }
 
-  public void onDiskLowReported(NodeId peer, boolean low) {
-    state(peer).diskLow = low;
+  public void onHeartbeat(NodeId peer, PeerMessage.Heartbeat heartbeat) {
+    PeerState state = state(peer);
+    state.diskLow = heartbeat.diskLow();
+    state.disk = heartbeat.disk();
+  }
+
+  /** Returns the disk in the peer's last heartbeat. */
+  public Optional<DiskReport> disk(NodeId peer) {
+    PeerState state = peers.get(peer);
+    return state == null ? Optional.empty() : state.disk;
   }
 
   /** Returns true if the peer's last heartbeat reported that its disk is nearly full. */

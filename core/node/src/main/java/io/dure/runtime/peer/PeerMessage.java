@@ -8,7 +8,10 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.codec.Id;
 import io.dure.codec.MalformedData;
+import io.dure.codec.Tag;
 import io.dure.controller.api.ControllerEvent;
+import io.dure.model.DiskReport;
+import io.dure.model.LoadReport;
 import io.dure.quorum.QuorumMessage;
 import io.dure.replication.ReplicaMessage;
 import io.dure.replication.ReplicaState;
@@ -158,31 +161,24 @@ public sealed interface PeerMessage {
   record Stopping(Incarnation incarnation) implements ToController {}
 
   /**
-   * Leader to controller: the size and write rate of these partitions. Resent after significant
+   * Replica to controller: the size and traffic of these partitions. Resent after significant
    * changes, and periodically.
    */
   @Id(9)
-  record Loads(List<LoadOf> partitions) implements ToController {
+  record Loads(List<LoadReport> partitions) implements ToController {
     public Loads {
       partitions = List.copyOf(partitions);
     }
 
     @Override
     public void verify() {
-      for (LoadOf load : partitions) {
-        long least = Math.min(load.bytes(), load.bytesPerSecond());
+      for (LoadReport load : partitions) {
+        long least =
+            Math.min(load.bytes(), Math.min(load.bytesPerSecond(), load.fetchedBytesPerSecond()));
         MalformedData.require(least >= 0, "load", least);
       }
     }
   }
-
-  /**
-   * The size and write rate of one partition.
-   *
-   * @param bytes the size of the leader's log
-   * @param bytesPerSecond the recent average write rate
-   */
-  record LoadOf(PartitionId partition, long bytes, long bytesPerSecond) {}
 
   /** Leader to controller: the epoch is open. */
   @Id(10)
@@ -234,12 +230,14 @@ public sealed interface PeerMessage {
 
   /**
    * Identifies the running process. This is the first message on every new connection. It is resent
-   * after about 200 ms without other messages, and when {@code diskLow} changes.
+   * after about 200 ms without other messages, and when the state of the disk changes.
    *
    * @param diskLow whether the sender's disk is nearly full
+   * @param disk empty from release 0.3.0, and for a file system without a size
    */
   @Id(17)
-  record Heartbeat(UUID process, boolean diskLow) implements PeerMessage {}
+  record Heartbeat(UUID process, boolean diskLow, @Tag(0) Optional<DiskReport> disk)
+      implements PeerMessage {}
 
   /**
    * An event loop or the disk of the sender is slow. Repeated while that lasts.

@@ -14,6 +14,8 @@ import io.dure.codec.FieldWriter;
 import io.dure.codec.MalformedData;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
+import io.dure.model.DiskReport;
+import io.dure.model.LoadReport;
 import io.dure.quorum.QuorumMessage;
 import io.dure.replication.ReplicaMessage;
 import java.nio.ByteBuffer;
@@ -69,7 +71,7 @@ class PeerCodecTest {
             replication(new ReplicaMessage.Append(2, span, 0)),
             replication(new ReplicaMessage.Begin(2, new EpochHistory(epochs, 5, 9))),
             new PeerMessage.Snapshot(1, 1, 1, 10, 8, ByteBuffer.allocate(3)),
-            new PeerMessage.Loads(List.of(new PeerMessage.LoadOf(partition(), -1, 0))))) {
+            new PeerMessage.Loads(List.of(new LoadReport(partition(), -1, 0, 0, 0, false, 0))))) {
       assertThatMalformed(bytes(List.of(message)));
     }
   }
@@ -176,14 +178,19 @@ class PeerCodecTest {
               random.nextBoolean() ? Optional.of(blob(10_000)) : Optional.empty());
       case 20 ->
           new PeerMessage.Loads(
-              list(() -> new PeerMessage.LoadOf(partition(), offset() >>> 1, offset() >>> 1)));
+              list(() ->
+                  new LoadReport(partition(), offset() >>> 1, offset() >>> 1, 7, 8, true, 9)));
       case 19 -> new PeerMessage.CannotLead(partition(), epoch());
       case 21 -> new PeerMessage.Quorum(new QuorumMessage.TimeoutNow(epoch()));
       case 18 -> new PeerMessage.Stopping(new Incarnation(offset()));
       case 22 -> new PeerMessage.Stall(random.nextBoolean());
       case 23 -> new PeerMessage.Ping(random.nextLong());
       case 24 -> new PeerMessage.Pong(random.nextLong());
-      default -> new PeerMessage.Heartbeat(uuid(), random.nextBoolean());
+      default ->
+          new PeerMessage.Heartbeat(
+              uuid(),
+              random.nextBoolean(),
+              Optional.of(new DiskReport(random.nextLong(), 100, 40, 5)));
     };
   }
 

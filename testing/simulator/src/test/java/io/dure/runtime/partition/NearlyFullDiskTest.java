@@ -15,6 +15,7 @@ import io.dure.sim.SimDisk;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -159,7 +160,9 @@ class NearlyFullDiskTest {
         };
     exchangeMessages.run();
 
-    cluster.node(leader).onPeerMessage(needed, new PeerMessage.Heartbeat(process, true));
+    cluster
+        .node(leader)
+        .onPeerMessage(needed, new PeerMessage.Heartbeat(process, true, Optional.empty()));
     assertRejected(client.produce(leader, busy, "refused"));
     for (int i = 0; i < 110; i++) {
       exchangeMessages.run();

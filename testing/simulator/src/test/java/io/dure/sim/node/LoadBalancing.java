@@ -16,7 +16,10 @@ import java.util.Optional;
  * continuously, and a difference of a few records makes the controller move replicas, repeatedly.
  */
 final class LoadBalancing {
-  private static final ImbalanceTolerance TINY = new ImbalanceTolerance(true, 1_000, 0.05, 50, 0.1);
+  private static final ImbalanceTolerance TINY =
+      new ImbalanceTolerance(
+          new ImbalanceTolerance.Limit(true, 1_000, 0.05),
+          new ImbalanceTolerance.Limit(true, 50, 0.1));
   private static final long ROUND_MS = 100;
   private static final long LOAD_CHECK_INTERVAL_MS = 20;
   private static final long COOLDOWN_MS = 200;

@@ -1,33 +1,55 @@
 package io.dure.runtime.partition.replica;
 
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.model.LoadReport;
+import java.util.List;
+import java.util.Optional;
+
 /**
- * The size and write rate of one replica, and the values last reported to the controller. Followers
- * also measure their rate, so that a new leader has it immediately. Accessed only from the
- * partition's event loop.
+ * The size and traffic of one replica, and the values last reported to the controller. Followers
+ * also measure the write rate, so that a new leader has it immediately. Times are multiples of a
+ * round, the interval between two measurements, which is 10 s. Accessed only from the partition's
+ * event loop.
  */
 public final class PartitionLoad {
-  /** The approximate window over which the write rate is averaged. */
-  private static final long WINDOW_MS = 60_000;
+  private static final int WRITE_WINDOW_ROUNDS = 6;
+  private static final int FETCH_WINDOW_ROUNDS = 30;
+  private static final int LEADER_KEPT_ROUNDS = 360;
 
-  /** The fraction of a round for which a replica must be measured before its rate is valid. */
-  private static final double MIN_MEASURED_FRACTION = 1.0 / 3;
+  /** Writes that pause for this long are not steady. */
+  private static final int PAUSE_ROUNDS = 3;
 
-  /** The minimum relative change that is reported, in percent. */
-  private static final int MIN_CHANGE_PERCENT = 10;
+  private static final double MIN_SIZE_CHANGE = 0.02;
+  private static final double MIN_RATE_CHANGE = 0.05;
 
-  /** The minimum size change that is reported. */
-  static final long MIN_CHANGE_BYTES = 4L << 20;
-
-  private static final long MIN_CHANGE_BYTES_PER_SECOND = 64L << 10;
+  /** Smaller changes of a size or a rate are not reported. */
+  private static final int MIN_CHANGE_BYTES = 1 << 10;
 
   private static final long NEVER = -1;
 
+  /** What the replica does for its partition. */
+  public enum Duty {
+    LEADER,
+    FOLLOWER,
+    LEARNER
+  }
+
   private long writtenBytes;
   private long lastMeasuredMs = NEVER;
-  private long measuredMs;
-  private double bytesPerSecond;
-  private long reportedBytes = NEVER;
-  private long reportedBytesPerSecond;
+  private float bytesPerSecond;
+  private float fetchedBytesPerSecond;
+  private int measuredMs;
+  private int fetchWindowMs;
+  private int writingMs;
+  private int pausedMs;
+  private int leaderKeptMs;
+  private List<NodeId> replicas = List.of();
+
+  private boolean isReportDue = true;
+  private float reportedBytes;
+  private float reportedBytesPerSecond;
+  private float reportedFetchedBytesPerSecond;
 
   /** Counts bytes written to the log, as leader or follower. */
   public void recordWrite(int bytes) {
@@ -35,54 +57,91 @@ public final class PartitionLoad {
   }
 
   /**
-   * Updates the average with the bytes written since the last call.
+   * Updates the averages with the bytes since the last call. The writes of a learner are a move,
+   * and the fetches from a follower do not depend on the leader, so neither counts.
    *
-   * @param learning whether this replica is a learner, whose replication rate does not reflect the
-   *     produce rate
+   * @param assigned the partition's replicas, in order of preference
    */
-  public void measure(long nowMs, boolean learning) {
-    if (lastMeasuredMs == NEVER || learning) {
+  public void measure(
+      long nowMs, long roundMs, Duty duty, long fetchedBytes, List<NodeId> assigned) {
+    int windowMs = (int) (FETCH_WINDOW_ROUNDS * roundMs);
+    if (lastMeasuredMs == NEVER || duty == Duty.LEARNER) {
       measuredMs = 0;
-      bytesPerSecond = 0;
     } else if (nowMs > lastMeasuredMs) {
-      long passedMs = nowMs - lastMeasuredMs;
-      // Use the simple mean at first, because a moving average that starts at 0 would be too low
-      // for a minute.
-      measuredMs = Math.min(measuredMs + passedMs, WINDOW_MS);
-      double share = Math.min(1, (double) passedMs / measuredMs);
-      bytesPerSecond += share * (1000.0 * writtenBytes / passedMs - bytesPerSecond);
+      int passedMs = (int) Math.min(nowMs - lastMeasuredMs, windowMs);
+      measuredMs = Math.min(measuredMs + passedMs, windowMs);
+      leaderKeptMs = Math.max(0, leaderKeptMs - passedMs);
+      measureWrites(passedMs, roundMs);
+      measureFetches(passedMs, duty == Duty.LEADER ? windowMs : 0, fetchedBytes);
     }
+    // An earlier change cannot be one for traffic.
+    if (measuredMs == windowMs
+        && !assigned.getFirst().equals(replicas.getFirst())
+        && replicas.containsAll(assigned)) {
+      leaderKeptMs = (int) (LEADER_KEPT_ROUNDS * roundMs);
+      isReportDue = true;
+    }
+    replicas = assigned;
     lastMeasuredMs = nowMs;
     writtenBytes = 0;
   }
 
+  private void measureWrites(int passedMs, long roundMs) {
+    long windowMs = WRITE_WINDOW_ROUNDS * roundMs;
+    bytesPerSecond =
+        average(bytesPerSecond, writtenBytes, passedMs, Math.min(measuredMs, windowMs));
+    boolean wasSteady = writingMs == windowMs;
+    pausedMs = writtenBytes > 0 ? 0 : (int) Math.min(pausedMs + passedMs, windowMs);
+    writingMs =
+        pausedMs >= PAUSE_ROUNDS * roundMs ? 0 : (int) Math.min(writingMs + passedMs, windowMs);
+    isReportDue |= wasSteady != (writingMs == windowMs);
+  }
+
+  private void measureFetches(int passedMs, int windowMs, long fetchedBytes) {
+    int beforeMs = fetchWindowMs;
+    fetchWindowMs = Math.min(beforeMs + passedMs, windowMs);
+    fetchedBytesPerSecond = average(fetchedBytesPerSecond, fetchedBytes, passedMs, fetchWindowMs);
+    isReportDue |= fetchWindowMs > beforeMs && (beforeMs == 0 || fetchWindowMs == windowMs);
+  }
+
+  /** While the window grows, this is the simple mean, which does not begin too low. */
+  private static float average(float before, long bytes, int passedMs, long windowMs) {
+    float share = (float) passedMs / Math.max(passedMs, windowMs);
+    return (1 - share) * before + share * 1000f * bytes / passedMs;
+  }
+
   /**
-   * Returns true if the rate has been measured for long enough.
+   * Returns what the controller should learn now.
    *
-   * @param roundMs the time between two measurements of the same replica
+   * @param repeats whether unchanged values are reported too
    */
-  public boolean isKnown(long roundMs) {
-    return measuredMs >= roundMs * MIN_MEASURED_FRACTION;
+  public Optional<LoadReport> takeReport(
+      PartitionId id, long bytes, long roundMs, boolean repeats) {
+    boolean leads = fetchWindowMs > 0;
+    boolean hasChanged =
+        differs((double) bytes, reportedBytes, MIN_SIZE_CHANGE)
+            || differs(bytesPerSecond, reportedBytesPerSecond, MIN_RATE_CHANGE)
+            || differs(fetchedBytesPerSecond, reportedFetchedBytesPerSecond, MIN_RATE_CHANGE);
+    boolean isDue = leads ? repeats || isReportDue || hasChanged : repeats && leaderKeptMs > 0;
+    if (!isDue || measuredMs < roundMs / 3) {
+      return Optional.empty();
+    }
+    isReportDue = false;
+    reportedBytes = (float) bytes;
+    reportedBytesPerSecond = bytesPerSecond;
+    reportedFetchedBytesPerSecond = fetchedBytesPerSecond;
+    return Optional.of(
+        new LoadReport(
+            id,
+            bytes,
+            (long) bytesPerSecond,
+            (long) fetchedBytesPerSecond,
+            fetchWindowMs,
+            writingMs == WRITE_WINDOW_ROUNDS * roundMs,
+            leaderKeptMs));
   }
 
-  public long bytesPerSecond() {
-    return Math.round(bytesPerSecond);
-  }
-
-  public boolean hasChangedSignificantly(long bytes) {
-    return reportedBytes == NEVER
-        || hasChangedSignificantly(bytes, reportedBytes, MIN_CHANGE_BYTES)
-        || hasChangedSignificantly(
-            bytesPerSecond(), reportedBytesPerSecond, MIN_CHANGE_BYTES_PER_SECOND);
-  }
-
-  private static boolean hasChangedSignificantly(long now, long reported, long minChange) {
-    long change = Math.abs(now - reported);
-    return change > minChange && change > reported / 100 * MIN_CHANGE_PERCENT;
-  }
-
-  public void onReported(long bytes) {
-    reportedBytes = bytes;
-    reportedBytesPerSecond = bytesPerSecond();
+  private static boolean differs(double now, double reported, double share) {
+    return Math.abs(now - reported) > Math.max(MIN_CHANGE_BYTES, reported * share);
   }
 }

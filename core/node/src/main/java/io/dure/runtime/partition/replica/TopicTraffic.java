@@ -1,8 +1,11 @@
 package io.dure.runtime.partition.replica;
 
+import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.model.Traffic;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
@@ -32,6 +35,7 @@ public final class TopicTraffic {
 
   private final Predicate<TopicId> exists;
   private final Counters total = new Counters();
+  private final Map<PartitionId, Long> newlyFetched = new ConcurrentHashMap<>();
   private final Map<TopicId, Counters> topics = new ConcurrentHashMap<>();
 
   /** The number of topics at which those that no longer exist are removed. */
@@ -46,9 +50,20 @@ public final class TopicTraffic {
     of(topic).appended(records, bytes);
   }
 
-  public void fetched(TopicId topic, long bytes) {
+  public void fetched(PartitionId partition, long bytes) {
     total.fetchedBytes.add(bytes);
-    of(topic).fetchedBytes.add(bytes);
+    of(partition.topic()).fetchedBytes.add(bytes);
+    newlyFetched.merge(partition, bytes, Long::sum);
+  }
+
+  /** Returns the bytes that were fetched from a partition since the last call. */
+  public long takeFetched(PartitionId partition) {
+    return Objects.requireNonNullElse(newlyFetched.remove(partition), 0L);
+  }
+
+  /** Drops the counts of {@link #takeFetched} for the partitions that have left this loop. */
+  public void retainFetched(Set<PartitionId> hosted) {
+    newlyFetched.keySet().retainAll(hosted);
   }
 
   private Counters of(TopicId topic) {

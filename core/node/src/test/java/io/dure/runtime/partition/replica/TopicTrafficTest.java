@@ -2,6 +2,7 @@ package io.dure.runtime.partition.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.model.Traffic;
 import java.util.HashMap;
@@ -20,7 +21,7 @@ class TopicTrafficTest {
     for (int i = 0; i < 1_000; i++) {
       traffic.appended(topic(i), 1, 10);
     }
-    traffic.fetched(topic(0), 7);
+    traffic.fetched(new PartitionId(topic(0), 0), 7);
 
     Map<TopicId, Traffic> topics = new HashMap<>();
     traffic.addTo(topics);
