@@ -1,10 +1,12 @@
 package io.dure.runtime.partition.append;
 
 import io.dure.base.DiskException;
+import io.dure.config.BalanceKeys;
 import io.dure.log.AppendInfo;
 import io.dure.log.AppendOrigin;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchFormat;
+import io.dure.metadata.DiskLimits;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.model.CopySeal;
 import io.dure.runtime.host.DeviceLoads;
@@ -116,6 +118,19 @@ public final class MirrorAppends {
     if (!host.partition().enoughDiskSpace(batches.remaining())) {
       return Optional.of(PartitionAppends.NO_SPACE);
     }
-    return appends.rejection(batches.remaining(), -1).map(AppendOutcome.Rejected::reason);
+    return lackOfSpace()
+        .or(() -> appends.rejection(batches.remaining(), -1).map(AppendOutcome.Rejected::reason));
+  }
+
+  /** A copy gives way before the producers of other topics on any of its brokers do. */
+  private Optional<String> lackOfSpace() {
+    DiskLimits limits =
+        DiskLimits.of(host.services().metadata().image(), host.services().context()::diskOf);
+    return host.partition().image().replicas().stream()
+        .filter(node -> limits.isAbove(node, DiskLimits.Mark.OVERFULL))
+        .findFirst()
+        .map(node ->
+            "the disk of broker %d is too full for copies; free space, or raise %s"
+                .formatted(node.value(), BalanceKeys.DISK_LIMIT.key()));
   }
 }
