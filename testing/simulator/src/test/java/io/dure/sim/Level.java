@@ -3,6 +3,8 @@ package io.dure.sim;
 import io.dure.broker.group.TxnOffsetsSimulation;
 import io.dure.sim.backup.BackupSimulation;
 import io.dure.sim.backup.TiersSimulation;
+import io.dure.sim.balance.DiskSimulation;
+import io.dure.sim.balance.TrafficSimulation;
 import io.dure.sim.combined.CombinedSimulation;
 import io.dure.sim.compaction.CompactionSimulation;
 import io.dure.sim.core.CoreSimulation;
@@ -37,6 +39,11 @@ public record Level(String name, int weight, int patchSeeds, List<Simulation> si
           new Level("txn", 1, 8_000, List.of(new TxnSimulation())),
           of("offsets", 1, Simulation.of("offsets", TxnOffsetsSimulation::run)),
           of("compaction", 1, new CompactionSimulation()),
+          of(
+              "balance",
+              1,
+              Simulation.of("disks", DiskSimulation::run),
+              Simulation.of("traffic", TrafficSimulation::run)),
           of("queues", 2, new QueueSimulation()),
           of("mirror", 2, new MirrorSimulation()),
           of("backup", 3, new BackupSimulation()),
