@@ -57,6 +57,27 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has less than 10% free disk space"
           what_to_do: "Reduce the retention of the largest topics, delete unused topics, or add disk space."
+      - alert: DureDiskFilling
+        expr: min by (job, broker) (dure_disk_full_seconds) < 24 * 3600
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "the disk of broker {{ $labels.broker }} will be full within a day, before retention limits it"
+          what_to_do: "Reduce the retention of the topics that grow fastest, or add disk space."
+      - alert: DureLossCannotBeRepaired
+        expr: max by (job, loss) (dure_repair_shortfall_bytes) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "after the loss of a {{ $labels.loss }}, its replicas would not fit on the other disks"
+          what_to_do: "Add a broker or disk space, or reduce the retention of the largest topics. ./dure doctor shows how much is lacking."
+      - alert: DureReplicasWaitForSpace
+        expr: max by (job) (dure_replicas_waiting_for_space) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} replicas cannot be restored or moved, because no disk has room for them"
+          what_to_do: "Restart an offline broker, add a broker or disk space, or reduce the retention of the largest topics."
       - alert: DureTopicFillsDisk
         expr: deriv(dure_topic_size_bytes[1h]) * 6 * 3600 > on (job, instance) group_left dure_disk_free_bytes
         for: 15m

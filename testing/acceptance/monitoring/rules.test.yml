@@ -578,3 +578,18 @@ tests:
       - expr: count by (alertname, group) (ALERTS{alertstate="firing"})
         eval_time: 30m
         exp_samples: [{labels: '{alertname="DureGroupFallingBehind", group="slow"}', value: 1}]
+  - name: the disks lack space for a repair, and one is filling
+    interval: 1m
+    input_series:
+      - {series: 'dure_replicas_waiting_for_space{instance="a"}', values: '3x60'}
+      - {series: 'dure_repair_shortfall_bytes{instance="a", loss="broker"}', values: '0x60'}
+      - {series: 'dure_repair_shortfall_bytes{instance="a", loss="rack"}', values: '5000x60'}
+      - {series: 'dure_disk_full_seconds{instance="a", broker="1"}', values: '50000-60x60'}
+      - {series: 'dure_disk_full_seconds{instance="a", broker="2"}', values: '500000-60x60'}
+    promql_expr_test:
+      - expr: count by (alertname, loss, broker) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{alertname="DureReplicasWaitForSpace"}', value: 1}
+          - {labels: '{alertname="DureLossCannotBeRepaired", loss="rack"}', value: 1}
+          - {labels: '{alertname="DureDiskFilling", broker="1"}', value: 1}

@@ -171,6 +171,54 @@ final class EnglishFindings {
                   + " topics) or add capacity; writes then resume automatically. In the meantime,"
                   + " replicas with free space lead its partitions. disk.reserve.bytes"
                   + " sets how much space is kept free.");
+      case REPLICAS_WAIT_FOR_SPACE ->
+          new FindingText(
+              "{count} {count:replica|replicas} with {size} {count:waits|wait} for disk space, and cannot be restored or moved: {partitions}.",
+              "Restart an offline broker, add a broker or disk space, or lower the retention of the largest topics. The copies then start automatically.");
+      case BROKER_LOSS_LACKS_SPACE ->
+          new FindingText(
+              "The loss of {brokers:broker|any of the brokers} {brokers} could not be repaired: up to {size} of replicas would not fit on the other disks.",
+              "Add a broker or disk space, or lower the retention of the largest topics. After such a loss, those partitions would run with one replica less.");
+      case RACK_LOSS_LACKS_SPACE ->
+          new FindingText(
+              "The loss of a rack ({racks}) could not be repaired: up to {size} of replicas would not fit on the other disks.",
+              "Add brokers or disk space in the other racks, unless those partitions may run with fewer replicas until the rack returns.");
+      case DISK_CANNOT_SHED ->
+          new FindingText(
+              "{brokers:Broker|Brokers} {brokers} {brokers:has a nearly full disk|have nearly full disks}, and too few replicas can move elsewhere.",
+              "Add disk space or a broker in the same rack, or lower the retention of the largest topics. Manually assigned replicas move only with balance.move.manually.placed.");
+      case DISK_FILLING ->
+          new FindingText(
+              "The {brokers:disk of broker|disks of brokers} {brokers} will be full in about {time} at the current write rate, before retention limits it.",
+              "Lower retention.ms or retention.bytes of the topics that grow fastest, or add disk space.");
+      case UNEVEN_FOR_SPACE ->
+          new FindingText(
+              "Broker {brokers} has fewer replicas than the others, because its disk has no room for more.",
+              "Enlarge its disk if it should take an equal share.");
+      case UNEVEN_FOR_RACKS ->
+          new FindingText(
+              "Broker {brokers} has more than its share of the load, because the racks allow no other placement.",
+              "Give each rack the same number of brokers, and check leader.racks.");
+      case UNEVEN_FOR_MANUAL_ASSIGNMENTS ->
+          new FindingText(
+              "Broker {brokers} has more than its share of the load, because its partitions were assigned manually.",
+              "Reassign them, or let the balancer move them with balance.move.manually.placed=true.");
+      case UNEVEN_FOR_HOT_PARTITION ->
+          new FindingText(
+              "Broker {brokers} sends more than the others, because one partition has more traffic than an average broker: {partitions}.",
+              "Add partitions to its topic, or spread its keys more evenly.");
+      case UNEVEN_FOR_LEADER_COUNTS ->
+          new FindingText(
+              "Broker {brokers} sends more than the others, and no exchange of leaders would help while each topic keeps even leader counts.",
+              "Give the busiest topics more partitions. A partition with a single replica cannot change its leader.");
+      case UNEVEN_FOR_RECENT_MOVES ->
+          new FindingText(
+              "Broker {brokers} sends more than the others, but leaders were exchanged recently.",
+              "No action is needed. If the imbalance lasts, the balancer tries again within about an hour.");
+      case BALANCE_UNKNOWN ->
+          new FindingText(
+              "It is unknown whether the disks have room for a repair.",
+              "Check again in a minute. The controller needs the sizes of the partitions, and all brokers need release 0.4.0 or later.");
       case DISK_FULL ->
           new FindingText(
               "The disk of broker {broker} is {percent}% full ({folder}).",

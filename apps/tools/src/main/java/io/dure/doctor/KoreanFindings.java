@@ -147,6 +147,53 @@ final class KoreanFindings {
                   + " DeleteRecords, 토픽 삭제) 용량을 늘리면 쓰기가 자동으로 재개됩니다. 그동안"
                   + " 여유 공간이 있는 복제본이 이 브로커의 파티션 리더를 맡습니다."
                   + " 남겨 둘 여유 공간은 disk.reserve.bytes로 설정합니다.");
+      case REPLICAS_WAIT_FOR_SPACE ->
+          new FindingText(
+              "복제본 {count}개({size})가 디스크 공간이 없어 복구 또는 이동을 기다립니다: {partitions}.",
+              "오프라인 브로커를 다시 시작하거나, 브로커나 디스크 공간을 추가하거나, 큰 토픽의 보존 기간을 줄이세요. 그러면 복사가 자동으로 시작됩니다.");
+      case BROKER_LOSS_LACKS_SPACE ->
+          new FindingText(
+              "브로커 {brokers} 중 하나를 잃으면 복구할 수 없습니다. 최대 {size}의 복제본이 나머지 디스크에 들어가지 않습니다.",
+              "브로커나 디스크 공간을 추가하거나 큰 토픽의 보존 기간을 줄이세요. 브로커를 잃으면 해당 파티션은 복제본이 하나 부족한 채로 동작합니다.");
+      case RACK_LOSS_LACKS_SPACE ->
+          new FindingText(
+              "랙({racks}) 하나를 잃으면 복구할 수 없습니다. 최대 {size}의 복제본이 나머지 디스크에 들어가지 않습니다.",
+              "랙이 돌아올 때까지 복제본이 부족해도 되는 경우가 아니라면 다른 랙에 브로커나 디스크 공간을 추가하세요.");
+      case DISK_CANNOT_SHED ->
+          new FindingText(
+              "브로커 {brokers}의 디스크가 거의 찼지만 다른 곳으로 옮길 수 있는 복제본이 부족합니다.",
+              "디스크 공간이나 같은 랙의 브로커를 추가하거나 큰 토픽의 보존 기간을 줄이세요. 수동으로 할당한 복제본은 balance.move.manually.placed를 설정해야 이동합니다.");
+      case DISK_FILLING ->
+          new FindingText(
+              "현재 쓰기 속도라면 보존 한도에 이르기 전인 약 {time} 뒤에 브로커 {brokers}의 디스크가 가득 찹니다.",
+              "가장 빨리 커지는 토픽의 retention.ms 또는 retention.bytes를 줄이거나 디스크 공간을 추가하세요.");
+      case UNEVEN_FOR_SPACE ->
+          new FindingText(
+              "브로커 {brokers}의 디스크에 여유가 없어 다른 브로커보다 복제본이 적습니다.", "같은 몫을 맡기려면 디스크를 늘리세요.");
+      case UNEVEN_FOR_RACKS ->
+          new FindingText(
+              "랙 구성 때문에 다르게 배치할 수 없어 브로커 {brokers}에 부하가 몰립니다.",
+              "랙마다 브로커 수를 같게 하고 leader.racks를 확인하세요.");
+      case UNEVEN_FOR_MANUAL_ASSIGNMENTS ->
+          new FindingText(
+              "수동으로 할당한 파티션 때문에 브로커 {brokers}에 부하가 몰립니다.",
+              "파티션을 재할당하거나, balance.move.manually.placed=true로 자동 이동을 허용하세요.");
+      case UNEVEN_FOR_HOT_PARTITION ->
+          new FindingText(
+              "파티션 하나의 트래픽이 브로커 평균보다 많아 브로커 {brokers}의 송신량이 많습니다: {partitions}.",
+              "토픽에 파티션을 추가하거나 키를 더 고르게 분산하세요.");
+      case UNEVEN_FOR_LEADER_COUNTS ->
+          new FindingText(
+              "브로커 {brokers}의 송신량이 많지만, 토픽별 리더 수를 고르게 유지하면서 이를 줄일 리더 교환이 없습니다.",
+              "트래픽이 많은 토픽의 파티션을 늘리세요. 복제본이 하나인 파티션은 리더를 바꿀 수 없습니다.");
+      case UNEVEN_FOR_RECENT_MOVES ->
+          new FindingText(
+              "브로커 {brokers}의 송신량이 많지만 최근에 리더를 교환했습니다.",
+              "조치할 필요가 없습니다. 불균형이 계속되면 약 한 시간 안에 다시 조정합니다.");
+      case BALANCE_UNKNOWN ->
+          new FindingText(
+              "디스크에 복구할 여유가 있는지 알 수 없습니다.",
+              "1분 뒤에 다시 확인하세요. 컨트롤러가 파티션 크기를 받아야 하고, 모든 브로커가 0.4.0 이상이어야 합니다.");
       case DISK_FULL ->
           new FindingText(
               "브로커 {broker}의 디스크 사용률이 {percent}%입니다({folder}).",

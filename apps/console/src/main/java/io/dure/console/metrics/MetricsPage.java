@@ -16,7 +16,9 @@ import io.dure.memory.MemoryUse;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.rpc.AdminRequest.DescribeBalance;
 import io.dure.rpc.BackupAdminRequest.DescribeBackup;
+import io.dure.rpc.BalanceReport;
 import io.dure.rpc.CompactionBacklog;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.io.ByteArrayOutputStream;
@@ -222,6 +224,10 @@ public final class MetricsPage implements Page {
       nodeView
           .request(nodeView.self(), new DescribeBackup())
           .ifPresent(it -> BackupMetrics.add(page, it));
+      nodeView
+          .request(nodeView.self(), new DescribeBalance())
+          .flatMap(BalanceReport::outlook)
+          .ifPresent(it -> BalanceMetrics.add(page, it));
     }
   }
 

@@ -6,6 +6,7 @@ import io.dure.config.Feature;
 import io.dure.config.TopicKeys;
 import io.dure.doctor.BacklogCheck;
 import io.dure.doctor.BackupCheck;
+import io.dure.doctor.BalanceCheck;
 import io.dure.doctor.Checkup;
 import io.dure.doctor.Finding;
 import io.dure.doctor.Finding.Code;
@@ -22,6 +23,7 @@ import io.dure.metadata.TopicImage;
 import io.dure.model.BackupStatus;
 import io.dure.model.QueueProblem;
 import io.dure.model.TierUsage;
+import io.dure.rpc.BalanceReport;
 import io.dure.rpc.MirrorProblems;
 import io.dure.rpc.NodeStatus;
 import io.dure.text.QuotaWait;
@@ -62,6 +64,10 @@ final class Diagnosis {
     findings.addAll(lag());
     findings.addAll(backup());
     findings.addAll(tiers());
+    if (survey.hasController()) {
+      findings.addAll(
+          BalanceCheck.of(survey.balance().flatMap(BalanceReport::outlook), visibility.topics()));
+    }
     survey
         .nodes()
         .forEach((id, report) ->

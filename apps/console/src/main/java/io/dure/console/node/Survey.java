@@ -5,10 +5,12 @@ import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.model.BackupStatus;
+import io.dure.rpc.AdminRequest.DescribeBalance;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.AdminRequest.ListLagProblems;
 import io.dure.rpc.BackupAdminRequest.DescribeBackup;
 import io.dure.rpc.BackupAdminRequest.DescribeTiers;
+import io.dure.rpc.BalanceReport;
 import io.dure.rpc.MirrorReport;
 import io.dure.rpc.NodeStatus;
 import java.util.List;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param quorum empty until this broker has joined the cluster
  * @param nodes the reports of the live nodes that have responded
- * @param lag not requested without a controller, like {@code backup}
+ * @param lag not requested without a controller, like {@code backup} and {@code balance}
  */
 record Survey(
     ClusterImage image,
@@ -37,7 +39,8 @@ record Survey(
     Optional<ListLagProblems.Response> lag,
     Optional<BackupStatus> backup,
     Optional<DescribeTiers.Response> tiers,
-    Optional<List<MirrorReport>> mirrors) {
+    Optional<List<MirrorReport>> mirrors,
+    Optional<BalanceReport> balance) {
   private static final Logger log = LoggerFactory.getLogger(Survey.class);
 
   /** A request may wait for two surveys, and the default timeout of a command is 10 s. */
@@ -70,12 +73,23 @@ record Survey(
         start(
             threads,
             () -> controller.flatMap(_ -> node.request(node.self(), new DescribeBackup())));
+    var balance =
+        start(
+            threads,
+            () -> controller.flatMap(_ -> node.request(node.self(), new DescribeBalance())));
     var tiers = start(threads, () -> tiers(node, image));
     var mirrors = start(threads, () -> MirrorLookup.reports(node, Optional.empty()));
     Map<NodeId, NodeReport> nodes = new TreeMap<>();
     reports.forEach((id, report) -> report.join().ifPresent(it -> nodes.put(id, it)));
     return new Survey(
-        image, quorum, nodes, lag.join(), backup.join(), tiers.join(), mirrors.join());
+        image,
+        quorum,
+        nodes,
+        lag.join(),
+        backup.join(),
+        tiers.join(),
+        mirrors.join(),
+        balance.join());
   }
 
   boolean hasController() {

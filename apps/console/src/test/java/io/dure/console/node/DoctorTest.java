@@ -14,6 +14,7 @@ import io.dure.doctor.SampleBackup;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MetadataRecord.InSyncChanged;
+import io.dure.model.BalanceOutlook;
 import io.dure.model.LagProblem;
 import io.dure.model.MirrorPhase;
 import io.dure.model.QueueProblem;
@@ -278,5 +279,26 @@ class DoctorTest {
     node.compaction = Map.of(NodeId.of(2), new CompactionBacklog(3, 5 << 20, 0, 2, 1));
     assertThat(facts(Code.COMPACTION_LACKS_SPACE)).containsEntry("count", "2");
     assertThat(facts(Code.COMPACTION_FAILED)).containsEntry("count", "1");
+  }
+
+  @Test
+  void lackOfSpaceIsReportedWithItsSizeAndTime() {
+    var filling =
+        new BalanceOutlook.Broker(
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(18_100_000L),
+            Optional.empty(),
+            Optional.empty());
+    var waiting =
+        new BalanceOutlook.Problem(
+            "REPLICAS_WAIT_FOR_SPACE", List.of(3), List.of(), List.of("orders-0"), 2, 3L << 30);
+    node.outlook = new BalanceOutlook(Map.of(1, filling, 2, filling), List.of(waiting), 0);
+
+    assertThat(findings())
+        .map(FindingTexts.ENGLISH::description)
+        .containsExactly(
+            "2 replicas with 3.0 GB wait for disk space, and cannot be restored or moved: orders-0, ….",
+            "The disks of brokers 1, 2 will be full in about 5h at the current write rate, before retention limits it.");
   }
 }
