@@ -272,9 +272,9 @@ export const EN = {
   carried: 'Broker load',
   broker_: 'Broker',
   disk: 'Disk usage',
-  takesin: 'Bytes in as leader',
+  startsin: 'Moves for disk usage and traffic start in about {n} min if the imbalance lasts.',
   carriedhint:
-    'As last reported to the controller. Disk usage and traffic are rebalanced if they remain clearly uneven; small differences are ignored.',
+    'Leaders receive from producers, and send to consumers and followers. An arrow leads to the value after the moves. Disk usage and traffic are rebalanced if they remain clearly uneven; small differences are ignored.',
   noevents: 'No events since this broker started.',
   recent: 'Recent events',
   allEvents: 'All events',

@@ -5,6 +5,7 @@ import {actionDialog, confirmationField} from '../dialog.js';
 import {get, post} from '../net.js';
 import {t, tn, addWords} from '../words.js';
 import {rangedCharts} from './charts.js';
+import {findingList} from './health.js';
 import {listTable, reloading} from './listing.js';
 
 addWords({
@@ -17,6 +18,8 @@ addWords({
     br_version: 'Version',
     br_leaders: 'Leaders',
     br_data: 'Data',
+    br_received: 'Received',
+    br_sent: 'Sent',
     br_free: '{size} free',
     br_unknown: 'Broker {id} is not registered.',
     br_defaults: 'Settings with default values ({n})',
@@ -41,6 +44,8 @@ addWords({
     br_version: '버전',
     br_leaders: '리더',
     br_data: '데이터',
+    br_received: '수신',
+    br_sent: '송신',
     br_free: '여유 {size}',
     br_unknown: '{id}번 브로커는 등록되어 있지 않습니다.',
     br_defaults: '기본값을 사용하는 설정({n}개)',
@@ -90,6 +95,8 @@ export function diskOf({disk}) {
   );
 }
 
+export const rateOf = n => (n === undefined ? '–' : t('persecond', {n: bytes(n)}));
+
 export const brokerLink = b => h('a', {href: '#/brokers/' + b.id}, t('broker', b));
 
 /** The facts about a broker by text key, as [value, class of the column]. */
@@ -103,6 +110,8 @@ const FACTS = {
   replicas: [b => count(b.copies), 'num'],
   late: [b => h('span', {class: b.behind > 0 && 'warntext'}, count(b.behind)), 'num'],
   br_data: [b => (b.load ? bytes(b.load.bytes) : '–'), 'num'],
+  br_received: [b => rateOf(b.rates?.received), 'num minor'],
+  br_sent: [b => rateOf(b.rates?.sent), 'num'],
   disk: [diskOf],
 };
 const title = key => t(key).replace(/^./, first => first.toUpperCase());
@@ -117,7 +126,7 @@ export function open(main, {argument, values, state}) {
   if (argument) return one(main, argument, values, state);
   const body = h('div', {class: 'card'}, t('loading'));
   main.append(h('div', {class: 'head'}, h('h1', {}, t('brokers'))), body);
-  const draw = ({brokers}) => brokerTable(brokers, state.pulse);
+  const draw = ({brokers, findings}) => [brokerTable(brokers, state.pulse), findingList(findings)];
   return reloading(body, EVERY_MS, () => loadBrokers(state), draw);
 }
 

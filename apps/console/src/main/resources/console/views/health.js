@@ -37,6 +37,8 @@ export const findingOf = f => [
   h('p', {class: 'soft'}, f[currentLanguage()].remedy),
 ];
 
+export const findingList = findings => findings.map(f => h('div', {class: 'finding'}, findingOf(f)));
+
 export function open(main) {
   const body = h('div', {class: 'card'}, t('loading'));
   const backupCard = h('section', {class: 'card', id: 'backup', hidden: true});
@@ -49,9 +51,7 @@ export function open(main) {
     state.findings = findings;
     renew(
       body,
-      findings.length
-        ? findings.map(f => h('div', {class: 'finding'}, findingOf(f)))
-        : h('p', {class: 'empty'}, h('b', {class: 'goodtext'}, t('nofindings'))),
+      findings.length ? findingList(findings) : h('p', {class: 'empty'}, h('b', {class: 'goodtext'}, t('nofindings'))),
       h('p', {class: 'soft'}, t('checked')),
     );
     backupCard.hidden = !backup;

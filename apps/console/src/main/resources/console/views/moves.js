@@ -3,6 +3,8 @@
 import {h, renew, table, count, bytes} from '../dom.js';
 import {get} from '../net.js';
 import {t, currentLanguage} from '../words.js';
+import {brokerLink, rateOf} from './brokers.js';
+import {findingList} from './health.js';
 
 export function open(main) {
   const body = h('div', {class: 'card'}, t('loading'));
@@ -17,13 +19,14 @@ export function open(main) {
 
   async function load() {
     asked = Date.now();
-    const {moves, plan, planned: all, balance, carried} = await get('moves');
+    const {moves, plan, planned: all, balance, carried, outlook, startsInMs, findings} = await get('moves');
     renew(state, balance ? t('balance_' + balance) : '');
     renew(
       planned,
       plan.length
         ? [
             h('h2', {}, t('planned')),
+            startsInMs > 0 && h('p', {class: 'soft'}, t('startsin', {n: Math.ceil(startsInMs / 60_000)})),
             table(
               [[t('partition')], [t('moves')], [t('why')]],
               plan.map(m => [
@@ -39,20 +42,13 @@ export function open(main) {
         : null,
     );
     planned.hidden = !plan.length;
-    renew(
-      carries,
-      carried.length
-        ? [
-            h('h2', {}, t('carried')),
-            table(
-              [[t('broker_')], [t('disk'), 'num'], [t('takesin'), 'num']],
-              carried.map(b => [t('broker', b), bytes(b.bytes), t('persecond', {n: bytes(b.rate)})]),
-            ),
-            h('p', {class: 'soft'}, t('carriedhint')),
-          ]
-        : null,
-    );
-    carries.hidden = !carried.length;
+    renew(carries, [
+      h('h2', {}, t('carried')),
+      outlook.length > 0 && loadTable(outlook, carried),
+      h('p', {class: 'soft'}, t('carriedhint')),
+      findingList(findings),
+    ]);
+    carries.hidden = false;
     renew(
       body,
       moves.length
@@ -83,6 +79,24 @@ export function open(main) {
       }
     },
   };
+}
+
+function loadTable(outlook, carried) {
+  const percent = n => (n === undefined ? '–' : n + '%');
+  const change = (text, now, then) => [
+    text(now),
+    then !== undefined && text(then) !== text(now) && h('b', {}, ' → ' + text(then)),
+  ];
+  return table(
+    [[t('broker_')], ...['br_data', 'disk', 'br_received', 'br_sent'].map(key => [t(key), 'num'])],
+    outlook.map(b => [
+      brokerLink(b),
+      carried.filter(({id}) => id === b.id).map(load => bytes(load.bytes))[0] ?? '–',
+      change(percent, b.diskPercent, b.plannedDiskPercent),
+      change(rateOf, b.rates?.received, b.plannedRates?.received),
+      change(rateOf, b.rates?.sent, b.plannedRates?.sent),
+    ]),
+  );
 }
 
 function reasons(m) {

@@ -13,8 +13,10 @@ import io.dure.console.node.ClusterClient.Rejected;
 import io.dure.console.node.ClusterReader;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
+import io.dure.doctor.BalanceCheck;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
+import io.dure.model.BalanceOutlook;
 import io.dure.rpc.AdminRequest.DescribeBalance;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.BalanceReport;
@@ -43,7 +45,8 @@ record BrokerApi(
         String mode,
         Optional<String> version,
         Optional<NodeStatus.Disk> disk,
-        Optional<BalanceReport.Load> load) {}
+        Optional<BalanceReport.Load> load,
+        Optional<BalanceOutlook.Rates> rates) {}
     ClusterImage image = nodeView.image();
     Map<NodeId, NodeStatus> statuses = PeerConsoles.all(nodeView, DescribeNode::new);
     Optional<BalanceReport> balance =
@@ -58,15 +61,25 @@ record BrokerApi(
               image.isLeaving(node) ? "decommissioned" : image.isDrained(node) ? "drained" : "open",
               status.flatMap(NodeStatus::version),
               status.flatMap(NodeStatus::disk),
-              balance.map(it -> it.loads().get(node.value()))));
+              balance.map(it -> it.loads().get(node.value())),
+              balance
+                  .flatMap(it -> it.outlookOf(node.value()))
+                  .flatMap(BalanceOutlook.Broker::rates)));
     }
     boolean mayAlter =
         mayWrite
             && permissions.showsOnCluster(AclOperation.ALTER_CONFIGS)
             && permissions.showsOnCluster(AclOperation.ALTER);
     boolean maySeeSettings = permissions.showsOnCluster(AclOperation.DESCRIBE_CONFIGS);
-    record Result(boolean mayAlter, boolean maySeeSettings, List<Row> brokers) {}
-    return Response.of(new Result(mayAlter, maySeeSettings, rows));
+    record Result(boolean mayAlter, boolean maySeeSettings, List<Row> brokers, List<?> findings) {}
+    return Response.of(
+        new Result(
+            mayAlter,
+            maySeeSettings,
+            rows,
+            FindingsApi.texts(
+                BalanceCheck.of(
+                    balance.flatMap(BalanceReport::outlook), permissions::showsTopic))));
   }
 
   /** Returns the effective settings of {@code broker}. Secret values are empty. */

@@ -13,10 +13,12 @@ import io.dure.console.node.NodeView;
 import io.dure.console.node.PartitionSummary;
 import io.dure.console.node.PeerConsoles;
 import io.dure.console.security.SecurityApi;
+import io.dure.doctor.BalanceCheck;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.model.BalanceOutlook;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.ConsoleRequest.MetricsHistory;
 import io.dure.rpc.ConsoleRequest.Sizes;
@@ -316,6 +318,7 @@ final class ClusterApi {
         report.map(BalanceReport::plan).orElse(List.of()).stream()
             .filter(move -> permissions.showsTopic(move.topic()))
             .toList();
+    Optional<BalanceOutlook> outlook = report.flatMap(BalanceReport::outlook);
     record Load(int id, long bytes, long rate) {}
     List<Load> loads = new ArrayList<>();
     report
@@ -330,6 +333,14 @@ final class ClusterApi {
             .put("balance", report.map(it -> it.enabled() ? "on" : "paused").orElse(""))
             .put("planned", planned.size())
             .put("carried", loads)
+            .put(
+                "outlook",
+                outlook.stream()
+                    .flatMap(it -> it.brokers().entrySet().stream())
+                    .map(it -> BrokerOutlook.of(it.getKey(), it.getValue()))
+                    .toList())
+            .put("startsInMs", outlook.map(BalanceOutlook::startsInMs).orElse(0L))
+            .put("findings", FindingsApi.texts(BalanceCheck.of(outlook, permissions::showsTopic)))
             .put("plan", planned.stream().limit(MAX_PLANNED_MOVES).map(Planned::of).toList())
             .end()
             .toString());
@@ -380,5 +391,17 @@ final class ClusterApi {
     var json = new JsonWriter().begin().put("everyMs", History.INTERVAL_MS);
     PeerConsoles.write(json, "history", nodeView, request);
     return Response.json(json.end().toString());
+  }
+
+  private record BrokerOutlook(
+      int id,
+      Optional<Long> diskPercent,
+      Optional<Long> plannedDiskPercent,
+      Optional<BalanceOutlook.Rates> rates,
+      Optional<BalanceOutlook.Rates> plannedRates) {
+    static BrokerOutlook of(int id, BalanceOutlook.Broker it) {
+      return new BrokerOutlook(
+          id, it.diskPercent(), it.plannedDiskPercent(), it.rates(), it.plannedRates());
+    }
   }
 }
