@@ -9,11 +9,13 @@ import io.dure.cli.terminal.Progress;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.model.BalanceOutlook;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.BalanceReport.Move;
 import io.dure.text.Json;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.ArgGroup;
@@ -73,7 +75,7 @@ final class BalanceCommand implements Callable<Integer> {
       }
       print(view, terminalOutput);
       if (mode.dryRun || (view.plan().isEmpty() && view.moving().isEmpty())) {
-        return 0;
+        return conclude(view, "the cluster is balanced; no moves are needed", terminalOutput);
       }
       if (!view.enabled()) {
         throw new CommandException(
@@ -84,11 +86,35 @@ final class BalanceCommand implements Callable<Integer> {
           () -> {
             BalanceReport now = BalanceView.read(cluster.connection().dureAdmin());
             int left = now.plan().size() + now.moving().size();
-            return new Progress.Step(left, Plural.count(left, "partition") + " left to move");
+            return new Progress.Step(
+                left, Plural.count(left, "partition") + " left to move" + delay(now));
           });
-      terminalOutput.line(terminalOutput.style(Style.GOOD, "balanced"));
-      return 0;
+      return conclude(
+          BalanceView.read(cluster.connection().dureAdmin()),
+          terminalOutput.style(Style.GOOD, "balanced"),
+          terminalOutput);
     }
+  }
+
+  private int conclude(BalanceReport view, String success, TerminalOutput terminalOutput) {
+    var outlook = new OutlookView(view);
+    if (!mode.dryRun) {
+      outlook.requireSpace(Optional.empty());
+    }
+    outlook.printFindings(terminalOutput);
+    if (view.plan().isEmpty() && view.moving().isEmpty()) {
+      boolean isUneven = view.outlook().filter(BalanceOutlook::preventsBalance).isPresent();
+      terminalOutput.line(isUneven ? "the cluster is as balanced as possible for now" : success);
+    }
+    return 0;
+  }
+
+  private static String delay(BalanceReport view) {
+    return view.outlook()
+        .map(BalanceOutlook::startsInMs)
+        .filter(ms -> ms > 0)
+        .map(ms -> "; starting within %d s if the imbalance lasts".formatted(ms / 1000))
+        .orElse("");
   }
 
   private static void print(BalanceReport view, TerminalOutput terminalOutput) {
@@ -97,20 +123,22 @@ final class BalanceCommand implements Callable<Integer> {
             + (view.enabled()
                 ? terminalOutput.style(Style.GOOD, "on")
                 : terminalOutput.style(Style.WARN, "paused")));
-    printMoves("in progress", view.moving(), terminalOutput);
-    printMoves("planned", view.plan(), terminalOutput);
-    if (view.plan().isEmpty() && view.moving().isEmpty()) {
-      terminalOutput.line("the cluster is balanced; no moves are needed");
-    }
+    new OutlookView(view).printBrokers(terminalOutput);
+    printMoves("in progress", view.moving(), "", terminalOutput);
+    printMoves("planned", view.plan(), delay(view), terminalOutput);
   }
 
-  private static void printMoves(String title, List<Move> changes, TerminalOutput terminalOutput) {
+  private static void printMoves(
+      String title, List<Move> changes, String remark, TerminalOutput terminalOutput) {
     if (changes.isEmpty()) {
       return;
     }
     terminalOutput.blank();
     terminalOutput.line(
-        terminalOutput.style(Style.BOLD, title) + ": " + Plural.count(changes.size(), "partition"));
+        terminalOutput.style(Style.BOLD, title)
+            + ": "
+            + Plural.count(changes.size(), "partition")
+            + remark);
     var rows = new ArrayList<List<Cell>>();
     for (Move change : changes.subList(0, Math.min(MAX_ROWS, changes.size()))) {
       rows.add(

@@ -70,6 +70,9 @@ public final class BalanceView {
   static Map<String, Object> asMap(BalanceReport report) {
     var states = new TreeMap<String, Object>();
     report.brokers().forEach((id, state) -> states.put(String.valueOf(id), state));
+    var outlook = new OutlookView(report);
+    var loads = new TreeMap<String, Object>();
+    report.brokers().keySet().forEach(id -> loads.put(String.valueOf(id), outlook.fieldsOf(id)));
     return object(
         "balance",
         report.enabled() ? "on" : "paused",
@@ -78,7 +81,11 @@ public final class BalanceView {
         "moving",
         report.moving().stream().map(BalanceView::asMap).toList(),
         "plan",
-        report.plan().stream().map(BalanceView::asMap).toList());
+        report.plan().stream().map(BalanceView::asMap).toList(),
+        "loads",
+        loads,
+        "findings",
+        outlook.findingsAsMaps());
   }
 
   private static Map<String, Object> asMap(Move move) {

@@ -5,15 +5,16 @@ import static io.dure.text.ProgramName.DURE;
 
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterView;
-import io.dure.text.Bytes;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.Progress;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.model.BalanceOutlook;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.BalanceReport.Load;
+import io.dure.text.Bytes;
 import io.dure.text.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,39 +71,54 @@ public final class BrokerCommand {
         if (cluster.json()) {
           terminalOutput.line(
               Json.write(
-                  states.entrySet().stream()
-                      .map(e ->
-                          object(
-                              "id",
-                              e.getKey(),
-                              "address",
-                              broker(view, e.getKey()).map(ClusterView.Broker::address),
-                              "rack",
-                              broker(view, e.getKey()).flatMap(ClusterView.Broker::rack),
-                              "leads",
-                              view.leaderCount(e.getKey()),
-                              "copies",
-                              view.replicaCount(e.getKey()),
-                              "bytes",
-                              load(balance, e.getKey()).map(Load::bytes),
-                              "bytesPerSecond",
-                              load(balance, e.getKey()).map(Load::bytesPerSecond),
-                              "state",
-                              e.getValue(),
-                              "voter",
-                              voters.contains(e.getKey())))
-                      .toList()));
+                  states.keySet().stream().map(id -> asMap(id, view, balance, voters)).toList()));
         } else {
           terminalOutput.table(
               List.of(
-                  "BROKER", "ADDRESS", "RACK", "LEADERS", "REPLICAS", "DISK", "BYTES IN", "STATE"),
+                  "BROKER",
+                  "ADDRESS",
+                  "RACK",
+                  "LEADERS",
+                  "REPLICAS",
+                  "DISK",
+                  "DISK USED",
+                  "BYTES IN",
+                  "BYTES OUT",
+                  "STATE"),
               rows(view, balance));
           terminalOutput.line(
               "metadata voters: "
                   + voters.stream().map(String::valueOf).collect(Collectors.joining(", ")));
+          new OutlookView(balance).printFindings(terminalOutput);
         }
         return 0;
       }
+    }
+
+    private static Map<String, Object> asMap(
+        int id, ClusterView view, BalanceReport balance, List<Integer> voters) {
+      Map<String, Object> fields =
+          object(
+              "id",
+              id,
+              "address",
+              broker(view, id).map(ClusterView.Broker::address),
+              "rack",
+              broker(view, id).flatMap(ClusterView.Broker::rack),
+              "leads",
+              view.leaderCount(id),
+              "copies",
+              view.replicaCount(id),
+              "bytes",
+              load(balance, id).map(Load::bytes),
+              "bytesPerSecond",
+              load(balance, id).map(Load::bytesPerSecond),
+              "state",
+              Optional.ofNullable(balance.brokers().get(id)),
+              "voter",
+              voters.contains(id));
+      fields.putAll(new OutlookView(balance).fieldsOf(id));
+      return fields;
     }
 
     private static List<List<Cell>> rows(ClusterView view, BalanceReport balance) {
@@ -118,7 +134,16 @@ public final class BrokerCommand {
                       Cell.of(view.leaderCount(id)),
                       Cell.of(view.replicaCount(id)),
                       Cell.of(size(load(balance, id).map(Load::bytes), "")),
+                      Cell.of(
+                          OutlookView.percent(
+                              balance.outlookOf(id).flatMap(BalanceOutlook.Broker::diskPercent))),
                       Cell.of(size(load(balance, id).map(Load::bytesPerSecond), "/s")),
+                      Cell.of(
+                          OutlookView.rate(
+                              balance
+                                  .outlookOf(id)
+                                  .flatMap(BalanceOutlook.Broker::rates)
+                                  .map(BalanceOutlook.Rates::sent))),
                       stateCell(state))));
       return rows;
     }
@@ -268,6 +293,7 @@ public final class BrokerCommand {
           () -> {
             // Only the balancer also sees the replicas of deleted topics that can be restored.
             BalanceReport now = BalanceView.read(cluster.connection().dureAdmin());
+            new OutlookView(now).requireSpace(Optional.of(broker));
             long moves =
                 Stream.concat(now.plan().stream(), now.moving().stream())
                     .filter(move -> move.from().contains(broker) && !move.to().contains(broker))
@@ -304,8 +330,15 @@ public final class BrokerCommand {
         terminalOutput.line(
             terminalOutput.style(
                 Style.WARN,
-                "warning: %s will have only %s until another broker joins"
-                    .formatted(Plural.count(fewer, "partition"), Plural.count(others, "replica"))));
+                balance.brokers().entrySet().stream()
+                        .anyMatch(it ->
+                            it.getKey() != broker
+                                && List.of("drained", "absent").contains(it.getValue()))
+                    ? "warning: %s may wait until the drained or offline brokers are back in service"
+                        .formatted(Plural.count(fewer, "partition"))
+                    : "warning: %s will have only %s until another broker joins"
+                        .formatted(
+                            Plural.count(fewer, "partition"), Plural.count(others, "replica"))));
       }
     }
   }
