@@ -147,6 +147,22 @@ public final class ProducerSnapshots {
     writeOpen(base, encoded).close();
   }
 
+  /**
+   * Stores a table that recovery had to replay. An idle log writes no other snapshot, so each
+   * restart would replay it again, which renews its producers.
+   */
+  public void replaceIfLost(long end, ProducerTable table) {
+    try {
+      if (newestUpTo(end, end).isEmpty()) {
+        writeOpen(end, table.encode()).close();
+      }
+    } catch (DiskException e) {
+      if (!e.isTransient()) {
+        throw e;
+      }
+    }
+  }
+
   /** Returns whether a snapshot was written at an offset, whether or not it is intact. */
   public boolean contains(long end) {
     return ends().contains(end);

@@ -327,6 +327,7 @@ public final class LogRecovery {
       producers =
           files.readWithIndexRetry(
               () -> new ProducerReplay(snapshots, segments, settings).until(recoveryPoint.end()));
+      snapshots.replaceIfLost(recoveryPoint.end(), producers);
     }
   }
 

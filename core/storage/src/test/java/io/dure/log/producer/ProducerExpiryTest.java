@@ -157,4 +157,17 @@ class ProducerExpiryTest {
     passHours(24);
     assertThat(counted).isZero();
   }
+
+  @Test
+  void lostSnapshotRenewsProducersOnlyOnce() {
+    write(1, 0);
+    restart(true);
+    disk.delete("t-0/00000000000000000001.snapshot");
+    for (int hour = 0; hour < 24; hour++) {
+      restart(false);
+      assertThat(log.producerStates()).hasSize(1);
+      passHours(1);
+    }
+    assertThat(counted).isZero();
+  }
 }
