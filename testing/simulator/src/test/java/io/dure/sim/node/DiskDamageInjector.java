@@ -308,14 +308,17 @@ final class DiskDamageInjector {
         && isIntact(replica.log());
   }
 
-  /** A deletion that was never acknowledged may have been lost with the only disk that had it. */
+  /**
+   * A deletion that was never acknowledged may be known only to a former leader, as in Kafka, or
+   * have been lost with its disk.
+   */
   private boolean mayKnowLaterStart(PartitionId partition, long start) {
     List<NodeId> members =
         world
             .cluster()
             .committedImage()
             .flatMap(it -> it.partition(partition))
-            .map(it -> List.copyOf(it.members()))
+            .map(it -> it.leader().map(List::of).orElseGet(it::members))
             .orElse(List.of());
     var agreeing = new ArrayList<NodeId>();
     for (NodeId member : members) {
