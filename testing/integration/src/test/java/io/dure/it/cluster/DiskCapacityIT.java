@@ -146,7 +146,7 @@ class DiskCapacityIT {
   }
 
   @Test
-  void mirrorGivesWayToProducersAndContinuesWithSpace() throws Exception {
+  void mirrorGivesWayToProducersUntilTheSourceDeletesRecords() throws Exception {
     mount(64);
     mount(64);
     try (var source = ClusterFork.start(1, Files.createDirectory(directory.resolve("source")));
@@ -157,7 +157,7 @@ class DiskCapacityIT {
                 new ByteArraySerializer(),
                 new ByteArraySerializer())) {
       cluster.join(directory);
-      source.create("large", List.of(1), Map.of());
+      source.create("large", List.of(1), Map.of("segment.bytes", "1048576"));
       cluster.create("own", List.of(1, 2), Map.of());
       for (int i = 0; i < 300; i++) {
         producer.send(new ProducerRecord<>("large", new byte[250_000])).get();
@@ -168,9 +168,8 @@ class DiskCapacityIT {
       assertThat(DureProcess.run(cluster.bootstrap(), "record\n", "produce", "own").status())
           .isZero();
 
-      for (SmallVolume volume : volumes) {
-        volume.remount("size=200m");
-      }
+      assertThat(dure(source, "topic truncate large --partition 0 --to 150 --yes").status())
+          .isZero();
       await(cluster, "topic describe large", " 300 ");
     }
   }

@@ -85,6 +85,12 @@ public final class MirrorAppends {
     if (rejection.isPresent()) {
       return rejection;
     }
+    Optional<String> pause = lackOfSpace().filter(_ -> hasRecords(batches));
+    if (pause.isPresent()) {
+      // The deletions of the source may be what frees the space.
+      host.start().moveTo(Math.min(start, host.partition().highWatermark()));
+      return pause;
+    }
     long deadlineMs =
         host.services().context().clock().nowMs() + PartitionAppends.COORDINATOR_WAIT_MS;
     AppendInfo info;
@@ -118,8 +124,19 @@ public final class MirrorAppends {
     if (!host.partition().enoughDiskSpace(batches.remaining())) {
       return Optional.of(PartitionAppends.NO_SPACE);
     }
-    return lackOfSpace()
-        .or(() -> appends.rejection(batches.remaining(), -1).map(AppendOutcome.Rejected::reason));
+    return appends.rejection(batches.remaining(), -1).map(AppendOutcome.Rejected::reason);
+  }
+
+  /** Markers alone may be those of a failover, which must not wait for space. */
+  private static boolean hasRecords(ByteBuffer batches) {
+    for (int at = batches.position();
+        at < batches.limit();
+        at += (int) BatchFormat.sizeBytes(batches, at)) {
+      if (!BatchFormat.isControl(batches, at)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** A copy gives way before the producers of other topics on any of its brokers do. */
