@@ -97,7 +97,8 @@ final class LoadReporter {
   private void collect(ReplicaHost host, long nowMs, List<LoadReport> changed) {
     PartitionLoad.Duty other =
         host.isLearner() ? PartitionLoad.Duty.LEARNER : PartitionLoad.Duty.FOLLOWER;
-    boolean leads = host.partition().isOpened();
+    // A partition that cannot open its epoch needs a repair, which waits for its size.
+    boolean leads = host.partition().leads();
     host.load()
         .measure(
             nowMs,
