@@ -20,6 +20,7 @@ import io.dure.metadata.MetadataRecord.BrokerRegistered;
 import io.dure.metadata.MetadataRecord.TargetSet;
 import io.dure.model.BackupHealth;
 import io.dure.model.BackupStatus;
+import io.dure.model.BalanceOutlook;
 import io.dure.model.MirrorPhase;
 import io.dure.text.MoveTexts;
 import java.io.IOException;
@@ -314,6 +315,14 @@ class ConsolePagesTest {
     node.groups = List.of(node.groups.getFirst(), queue);
     node.mirror("orders", MirrorPhase.FOLLOWING);
     node.replicas = List.of(new LocalNode.LocalReplica(FakeNode.partition("orders", 0), 300, 0));
+    var filling =
+        new BalanceOutlook.Broker(
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(60_000L),
+            Optional.empty(),
+            Optional.empty());
+    node.outlook = new BalanceOutlook(Map.of(1, filling), List.of(), 0);
     node.backup = new SampleBackup().withPoint(1_000).reported();
     node.apply(
         new MetadataRecord.TopicConfigured(

@@ -87,7 +87,7 @@ class TrafficPlanningTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"9, 2200, 300", "9, 3800, 2000", "900, 30, 10"})
+  @CsvSource({"9, 2200, 300", "9, 3800, 2000", "150, 150, 50"})
   void busyLeadersAreSpread(int topics, long busyKib, long otherKib) {
     assertThat(
             busiestToMean(
