@@ -242,8 +242,8 @@ final class ReassignCommand implements Callable<Integer>, RequiredAccess.Known {
       }
       if (System.nanoTime() - deadlineNs >= 0) {
         throw new CommandException(
-            "the reassignment was cancelled or replaced by another one; the replicas of %s are %s"
-                .formatted(other.get(), replicas(topic, other.get().partition())));
+            "the reassignment was cancelled or replaced by another one; the replicas of %s are %s. If a disk has filled up, %s audit names it"
+                .formatted(other.get(), replicas(topic, other.get().partition()), DURE));
       }
       Thread.sleep(RETRY_BACKOFF_MS);
     }

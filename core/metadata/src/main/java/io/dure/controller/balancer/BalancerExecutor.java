@@ -211,8 +211,6 @@ public final class BalancerExecutor {
         copies.stream().flatMap(id -> context.image().partition(id).stream()).toList()) {
       learnerWithoutSpace(partition, disks)
           .ifPresent(node -> {
-            RequestedReplicationFactor.recordIfReduced(
-                context, partition, partition.target().size(), partition.replicas().size());
             context.enqueue(new MetadataRecord.TargetSet(partition.id(), List.of()));
             entries.add(
                 "canceled the copy of %s-%d to broker %d"

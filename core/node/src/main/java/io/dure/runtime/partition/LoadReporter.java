@@ -30,6 +30,9 @@ final class LoadReporter {
    */
   private static final int MAX_PER_PERIOD = 500;
 
+  /** With few partitions, each is a large part of a disk, so its size should be recent. */
+  private static final int MIN_PER_PERIOD = 100;
+
   private static final int MAX_ROUNDS_BETWEEN = 32;
 
   private final ReplicaServices services;
@@ -45,7 +48,7 @@ final class LoadReporter {
   /**
    * Creates the reporter.
    *
-   * @param roundMs the duration of a round, unless there are too many partitions
+   * @param roundMs the duration of a round, unless there are very few or very many partitions
    */
   LoadReporter(
       ReplicaServices services, Supplier<Map<PartitionId, ReplicaHost>> hosts, long roundMs) {
@@ -63,7 +66,7 @@ final class LoadReporter {
     beginRoundIfDue();
     var changed = new ArrayList<LoadReport>();
     int share = (int) (round.size() * intervalMs / roundMs) + 1;
-    int until = Math.min(round.size(), roundAt + Math.min(share, MAX_PER_PERIOD));
+    int until = Math.min(round.size(), roundAt + Math.clamp(share, MIN_PER_PERIOD, MAX_PER_PERIOD));
     for (; roundAt < until; roundAt++) {
       ReplicaHost host = round.get(roundAt);
       if (!host.isClosed()) {

@@ -28,13 +28,21 @@ class StuckLeaderTest {
   private final SimCluster cluster = new SimCluster(41, 4, 1).startAll();
   private final SimClient client = new SimClient(cluster);
 
-  /** Returns a partition that has a committed record and no replica on the controller's node. */
+  /**
+   * Returns a partition that has a committed record and no replica on the controller's node. Its
+   * leader is a voter, so the controller survives the loss of its followers.
+   */
   private PartitionId partition() {
     client.awaitServing();
     NodeId controller = controller();
     for (int i = 0; i < 20; i++) {
+      // Topics of equal sizes would repeat the same few assignments.
+      if (i % 4 == 3) {
+        client.createTopic("other" + i, 1, 1);
+      }
       var partition = new PartitionId(client.createTopic("t" + i, 1, 3), 0);
-      if (!image(partition).replicas().contains(controller)) {
+      if (!image(partition).replicas().contains(controller)
+          && client.controller().image().voters().contains(image(partition).firstReplica())) {
         client.produceUntilCommitted(partition, "first");
         cluster.runForMs(1_000);
         return partition;

@@ -9,8 +9,8 @@ import java.util.Optional;
 /**
  * The size and traffic of one replica, and the values last reported to the controller. Followers
  * also measure the write rate, so that a new leader has it immediately. Times are multiples of a
- * round, the interval between two measurements, which is 10 s. Accessed only from the partition's
- * event loop.
+ * round, the usual interval between two measurements, which is 10 s. Accessed only from the
+ * partition's event loop.
  */
 public final class PartitionLoad {
   private static final int WRITE_WINDOW_ROUNDS = 6;
@@ -123,7 +123,7 @@ public final class PartitionLoad {
             || differs(bytesPerSecond, reportedBytesPerSecond, MIN_RATE_CHANGE)
             || differs(fetchedBytesPerSecond, reportedFetchedBytesPerSecond, MIN_RATE_CHANGE);
     boolean isDue = leads ? repeats || isReportDue || hasChanged : repeats && leaderKeptMs > 0;
-    if (!isDue || measuredMs < roundMs / 3) {
+    if (!isDue) {
       return Optional.empty();
     }
     isReportDue = false;
