@@ -50,7 +50,7 @@ abstract class BalancedCluster {
   }
 
   void kill(int node) {
-    live.remove((Integer) node);
+    live.removeIf(it -> it == node);
     cluster.disconnect(node);
   }
 

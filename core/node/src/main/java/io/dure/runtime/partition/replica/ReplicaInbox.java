@@ -98,7 +98,7 @@ public final class ReplicaInbox {
   private boolean canStore(int sizeBytes) {
     DiskSpaceGuard space = host.services().context().diskSpace();
     boolean fits =
-        sizeBytes > 0 && host.isLearner()
+        (sizeBytes > 0 && host.isLearner())
             ? space.acceptsCopy(sizeBytes)
             : space.acceptsReplication(sizeBytes);
     if (host.isClosed() || (!host.partition().isInternal() && !fits)) {
