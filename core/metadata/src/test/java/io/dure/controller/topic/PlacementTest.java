@@ -196,9 +196,8 @@ class PlacementTest {
           if (move.partition()
               .topic()
               .equals(
-                  id)) { // Unequal racks can leave an older topic uneven, for which a new replica
-            // is then swapped.
-            assertThat(move.added().isEmpty() || racks.size() % 3 != 0).as("%s", move).isTrue();
+                  id)) { // Mixed replication factors in unequal racks can leave an older topic uneven.
+            assertThat(racks.size() % 3).as("%s", move).isNotZero();
             changed++;
           }
         }
