@@ -64,12 +64,13 @@ class DeleteRecordsHandlerTest {
         new MetadataRecord.MirroredTopicChanged(
             new MirroredTopic(topic, "t", new UUID(1, 1), TopicId.ZERO, phase)));
 
-    assertThat(delete(Map.of()))
-        .isEqualTo((phase.isWritable() ? WireError.NONE : WireError.POLICY_VIOLATION).code());
+    WireError error =
+        phase.isCopying() ? WireError.POLICY_VIOLATION : WireError.NOT_ENOUGH_REPLICAS;
+    assertThat(delete(Map.of())).isEqualTo((phase.isWritable() ? WireError.NONE : error).code());
   }
 
   @ParameterizedTest
-  @CsvSource({"RUNNING, POLICY_VIOLATION", "FINISHED, NONE"})
+  @CsvSource({"RUNNING, NOT_ENOUGH_REPLICAS", "FINISHED, NONE"})
   void deleteRecordsIsRejectedDuringARestore(BackupStatus.Phase phase, WireError response) {
     TopicId topic = cluster.topic("t", 1);
     partitions.lead(new PartitionId(topic, 0), 5);

@@ -101,7 +101,7 @@ public final class DeleteRecordsHandler
       return Optional.of(WireError.INVALID_TOPIC_EXCEPTION);
     }
     if (CopiedTopics.isReadOnly(image, topic.get().id())) {
-      return Optional.of(WireError.POLICY_VIOLATION);
+      return Optional.of(CopiedTopics.readOnlyError(image, topic.get().id()));
     }
     List<String> policy =
         TopicSettings.effective(topic.get(), image, cluster.self(), staticDefaults)

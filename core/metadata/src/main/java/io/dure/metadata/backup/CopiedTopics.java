@@ -5,6 +5,7 @@ import io.dure.base.TopicId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ProducerIdRange;
 import io.dure.model.CopySeal;
+import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Optional;
 
@@ -44,5 +45,15 @@ public final class CopiedTopics {
     return Math.max(
         image.mirrors().producerIds().map(ProducerIdRange::start).orElse(0L),
         image.backup().minProducerId());
+  }
+
+  /**
+   * Returns the error for a change to a read-only topic. A switch or restore may have completed
+   * without this broker knowing yet, so clients retry during those.
+   */
+  public static WireError readOnlyError(ClusterImage image, TopicId topic) {
+    boolean isCopying =
+        image.mirrors().topic(topic).filter(it -> it.phase().isCopying()).isPresent();
+    return isCopying ? WireError.POLICY_VIOLATION : WireError.NOT_ENOUGH_REPLICAS;
   }
 }

@@ -206,11 +206,8 @@ public final class PartitionAppends {
     }
     Optional<String> readOnly = CopiedTopics.readOnlyReason(image, topic);
     if (readOnly.isPresent()) {
-      // A switch or restore may have completed without this broker knowing yet, so clients retry.
-      boolean isCopying =
-          image.mirrors().topic(topic).filter(it -> it.phase().isCopying()).isPresent();
-      WireError error = isCopying ? WireError.POLICY_VIOLATION : WireError.NOT_ENOUGH_REPLICAS;
-      return Optional.of(partition.rejected(error, readOnly.get()));
+      return Optional.of(
+          partition.rejected(CopiedTopics.readOnlyError(image, topic), readOnly.get()));
     }
     return CopiedTopics.mayClash(image, topic, producerId)
         ? Optional.of(
