@@ -31,8 +31,9 @@ final class CompactionRun {
    *
    * @param claimedBytes its claim, which it releases once the replaced files are freed
    * @param groupBytes the part of the claim that the next segment may need
+   * @param preferredBytes what it would claim on a disk that is not nearly full
    */
-  record Space(long claimedBytes, long groupBytes) {}
+  record Space(long claimedBytes, long groupBytes, long preferredBytes) {}
 
   enum Outcome {
     COMPLETED,
@@ -45,7 +46,7 @@ final class CompactionRun {
   private final LoopContext context;
   private final ReplicaHost host;
   private final Compaction compaction;
-  private final Space space;
+  private Space space;
   private final Consumer<Outcome> done;
 
   /** The size of the new segments whose sources may still occupy the disk. */
@@ -76,7 +77,7 @@ final class CompactionRun {
   private void step() {
     if (host.groupCommitLog().isClosing()) {
       end(Outcome.POSTPONED);
-    } else if (addedBytes > space.claimedBytes() - space.groupBytes()) {
+    } else if (addedBytes > space.claimedBytes() - space.groupBytes() && !tryClaimMore()) {
       addedBytes = 0;
       whenFreed(this::step);
     } else if (!context.diskSpace().acceptsReplication(0)) {
@@ -84,6 +85,19 @@ final class CompactionRun {
     } else {
       inBackground(compaction::work, this::onStepCompleted);
     }
+  }
+
+  /**
+   * A run that began on a nearly full disk would otherwise wait after each segment until its end.
+   */
+  private boolean tryClaimMore() {
+    long more = space.preferredBytes() - space.claimedBytes();
+    boolean isClaimed =
+        more > 0 && context.diskSpace().hasRoomFor(more) && context.diskSpace().tryClaim(more);
+    if (isClaimed) {
+      space = new Space(space.preferredBytes(), space.groupBytes(), space.preferredBytes());
+    }
+    return isClaimed && addedBytes <= space.claimedBytes() - space.groupBytes();
   }
 
   private void inBackground(Runnable work, Consumer<Optional<DiskException>> then) {

@@ -273,7 +273,8 @@ public final class Compactor {
   private Optional<CompactionRun> prepare(ReplicaHost host, long cleanedByOthers) {
     long wallMs = context.clock().plausibleWallMs();
     CompactionDemand demand = host.log().compactionDemand(limit(host), wallMs);
-    long spaceBytes = spaceFor(host, demand);
+    long preferred = preferredSpace(host, demand);
+    long spaceBytes = context.diskSpace().hasRoomFor(preferred) ? preferred : demand.groupBytes();
     var limits =
         CompactionLimits.of(
             context.memory().heapBytes() / HEAP_DIVISOR / context.loopCount(), spaceBytes);
@@ -288,7 +289,7 @@ public final class Compactor {
             context,
             host,
             compaction.get(),
-            new CompactionRun.Space(spaceBytes, demand.groupBytes()),
+            new CompactionRun.Space(spaceBytes, demand.groupBytes(), preferred),
             outcome -> onEnded(host, outcome)));
   }
 
@@ -296,10 +297,9 @@ public final class Compactor {
    * Returns the space for a compaction. The sorted keys and then each new segment use two thirds of
    * it, and the superseded offsets the rest. A nearly full disk grants just one segment.
    */
-  private long spaceFor(ReplicaHost host, CompactionDemand demand) {
+  private static long preferredSpace(ReplicaHost host, CompactionDemand demand) {
     long share = Math.max(MIN_SPACE_BYTES, host.log().sizeBytes() / SPACE_DIVISOR);
-    long preferred = Math.max(demand.groupBytes(), share) * 3 / 2;
-    return context.diskSpace().hasRoomFor(preferred) ? preferred : demand.groupBytes();
+    return Math.max(demand.groupBytes(), share) * 3 / 2;
   }
 
   private void onEnded(ReplicaHost host, CompactionRun.Outcome outcome) {
