@@ -85,7 +85,7 @@ public final class MirrorAppends {
     if (rejection.isPresent()) {
       return rejection;
     }
-    Optional<String> pause = lackOfSpace().filter(_ -> hasRecords(batches));
+    Optional<String> pause = lackOfSpace(batches.remaining()).filter(_ -> hasRecords(batches));
     if (pause.isPresent()) {
       // The deletions of the source may be what frees the space.
       host.start().moveTo(Math.min(start, host.partition().highWatermark()));
@@ -140,11 +140,11 @@ public final class MirrorAppends {
   }
 
   /** A copy gives way before the producers of other topics on any of its brokers do. */
-  private Optional<String> lackOfSpace() {
+  private Optional<String> lackOfSpace(int bytes) {
     DiskLimits limits =
         DiskLimits.of(host.services().metadata().image(), host.services().context()::diskOf);
     return host.partition().image().replicas().stream()
-        .filter(node -> limits.isAbove(node, DiskLimits.Mark.OVERFULL))
+        .filter(node -> limits.room(node, DiskLimits.Mark.OVERFULL) < bytes)
         .findFirst()
         .map(node ->
             "the disk of broker %d is too full for copies; free space, or raise %s"

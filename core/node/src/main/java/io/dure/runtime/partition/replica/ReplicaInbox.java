@@ -7,6 +7,7 @@ import io.dure.durability.CommittedRecordsGuard;
 import io.dure.log.format.LogPosition;
 import io.dure.log.settings.LogSettings;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.DiskLimits;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.replication.Appointment;
@@ -26,6 +27,9 @@ import java.util.Optional;
  * state of its own. Accessed only from the partition's event loop.
  */
 public final class ReplicaInbox {
+  /** Smaller appends may be the markers of a failover, and hardly fill a disk. */
+  private static final int MIN_COPIED_BYTES = 16 << 10;
+
   private final ReplicaHost host;
   private final LogDirectory files;
 
@@ -100,7 +104,7 @@ public final class ReplicaInbox {
     boolean fits =
         (sizeBytes > 0 && host.isLearner())
             ? space.acceptsCopy(sizeBytes)
-            : space.acceptsReplication(sizeBytes);
+            : space.acceptsReplication(sizeBytes) && !isCopyWithoutRoom(sizeBytes);
     if (host.isClosed() || (!host.partition().isInternal() && !fits)) {
       return false;
     }
@@ -115,6 +119,22 @@ public final class ReplicaInbox {
       }
       return false;
     }
+  }
+
+  /**
+   * The leaders of a mirror or a restore pause at an overfull disk, but may learn of it too late.
+   * Their follower then stops halfway to its reserve.
+   */
+  private boolean isCopyWithoutRoom(int sizeBytes) {
+    if (sizeBytes < MIN_COPIED_BYTES || !host.start().isReadOnly()) {
+      return false;
+    }
+    LoopContext context = host.services().context();
+    NodeId self = context.settings().self();
+    DiskLimits limits = DiskLimits.of(host.services().metadata().image(), context::diskOf);
+    return limits.room(self, DiskLimits.Mark.OVERFULL) / 2
+            + limits.room(self, DiskLimits.Mark.CRITICAL) / 2
+        < sizeBytes;
   }
 
   /**
