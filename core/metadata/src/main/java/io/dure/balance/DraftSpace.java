@@ -46,6 +46,10 @@ final class DraftSpace {
       promised[volume[b]] += layout.space().incoming().getOrDefault(node, 0L);
       capacity[b] = limits.report(node).map(DiskReport::totalBytes).orElse(0L) / sharers.size();
       room[b] = Stream.of(Mark.values()).mapToLong(mark -> limits.room(node, mark)).toArray();
+      if (layout.space().shedTo().containsKey(node)) {
+        // It would shed again what it receives, even if its disk has room by now.
+        room[b][Mark.BALANCE.ordinal()] = -1;
+      }
     }
     sizes =
         layout.partitions().stream()

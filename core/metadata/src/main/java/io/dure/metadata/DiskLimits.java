@@ -23,6 +23,8 @@ import java.util.function.Function;
 public record DiskLimits(Map<NodeId, DiskReport> reports, boolean isShared, int percent) {
   public static final DiskLimits NONE = new DiskLimits(Map.of(), false, 100);
 
+  private static final int SMALL_REPAIR_DIVISOR = 32;
+
   /** The levels of a disk, with their default percentages. */
   public enum Mark {
     /** Above it, a broker takes no more than its share of a topic: 60 %. */
@@ -75,6 +77,12 @@ public record DiskLimits(Map<NodeId, DiskReport> reports, boolean isShared, int 
     boolean endsCopies = mark == Mark.OVERFULL || mark == Mark.CRITICAL;
     long beforeReserve =
         disk.freeBytes() - disk.reserveBytes() - (endsCopies ? margin / 4 * 3 : margin);
+    if (isShared && mark == Mark.REPAIR) {
+      // A lost broker keeps its files, so only small repairs may take the last space of producers.
+      return Math.min(
+          beforeReserve,
+          Math.max(beforeReserve - disk.reserveBytes(), beforeReserve / SMALL_REPAIR_DIVISOR));
+    }
     return isShared
         ? beforeReserve
         : Math.min(
