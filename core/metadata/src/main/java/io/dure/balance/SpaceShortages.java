@@ -67,7 +67,10 @@ final class SpaceShortages {
   /** Returns the brokers and racks whose loss could not be repaired, with the worst shortage. */
   List<Problem> afterLosses() {
     List<BrokerGroup> brokers =
-        draft.openBrokers().brokers().stream().map(b -> new BrokerGroup(List.of(b))).toList();
+        IntStream.range(0, draft.brokers())
+            .filter(b -> !draft.duty(b).isLeaving())
+            .mapToObj(b -> new BrokerGroup(List.of(b)))
+            .toList();
     return Stream.concat(
             afterLosses(Kind.BROKER_LOSS_LACKS_SPACE, brokers).stream(),
             afterLosses(Kind.RACK_LOSS_LACKS_SPACE, draft.rackGroups()).stream())

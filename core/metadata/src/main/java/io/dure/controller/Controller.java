@@ -367,7 +367,7 @@ public final class Controller {
       case Command.CreatePartitions c -> new PartitionCreations(context, assignments).create(c);
       case Command.AlterReassignments c ->
           new Reassignments(context, active.partitionElections)
-              .alter(c, active.balancerExecutor::sizeOf);
+              .alter(c, active.balancerExecutor::bytesToCopy);
       case Command.ElectLeaders c ->
           new RequestedElections(context, active.partitionElections).elect(c);
       case Command.DescribeBalance _ ->

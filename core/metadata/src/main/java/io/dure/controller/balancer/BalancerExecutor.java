@@ -99,9 +99,9 @@ public final class BalancerExecutor {
     loadBalancingTrigger.onLoadsReported(report);
   }
 
-  /** Returns the reported size of a partition, or 0. */
-  public long sizeOf(PartitionId partition) {
-    return loadBalancingTrigger.loads().latest().bytes(partition);
+  /** Returns what a broker has yet to receive of a partition, or 0 if its size is not reported. */
+  public long bytesToCopy(PartitionImage partition, NodeId node) {
+    return loadBalancingTrigger.loads().latest().bytesToCopy(partition, node);
   }
 
   /** Responds to a DescribeBalance command in a later step. */

@@ -20,10 +20,7 @@ final class BrokerBytes {
   /** The replicas that those reassignments remove. */
   final Map<NodeId, Long> outgoing = new HashMap<>();
 
-  /**
-   * What the disks have yet to receive. A copy counts in full until it votes, which errs on the
-   * safe side however old the reports are.
-   */
+  /** What the disks have yet to receive. */
   final Map<NodeId, Long> incoming = new HashMap<>();
 
   /** The brokers that receive a partition whose size is not reported yet. */
@@ -65,7 +62,9 @@ final class BrokerBytes {
     }
     if (!partition.target().isEmpty()) {
       reassigned.add(partition);
-      partition.learners().forEach(node -> incoming.merge(node, bytes, Long::sum));
+      partition
+          .learners()
+          .forEach(node -> incoming.merge(node, loads.bytesToCopy(partition, node), Long::sum));
       if (!loads.has(partition.id())) {
         receivingUnknown.addAll(partition.learners());
       }

@@ -48,9 +48,10 @@ final class BrokerOutlooks {
             });
         if (changes) {
           replicas.forEach(node -> added.merge(node, loads.bytes(id), Long::sum));
-          partition.members().stream()
-              .filter(node -> !partition.isLearner(node) || partition.inSync().contains(node))
-              .forEach(node -> added.merge(node, -loads.bytes(id), Long::sum));
+          for (NodeId node : partition.members()) {
+            long lacking = partition.isLearner(node) ? loads.bytesToCopy(partition, node) : 0;
+            added.merge(node, lacking - loads.bytes(id), Long::sum);
+          }
         }
       }
     }

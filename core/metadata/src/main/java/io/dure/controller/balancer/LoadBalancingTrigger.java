@@ -139,6 +139,7 @@ final class LoadBalancingTrigger {
   }
 
   void onStarted(Move move) {
+    reported = reported.withoutCopied(move.partition());
     if (move.reasons().stream().anyMatch(it -> it.code() == Reason.Code.SENT_BYTES_UNEVEN)) {
       reported =
           reported.keepingLeader(

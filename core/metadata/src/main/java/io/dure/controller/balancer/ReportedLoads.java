@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /**
  * The sizes and traffic of partitions, as reported by their leaders. Immutable, so that plans can
  * read it off the event loop. Kept in memory only, because leaders report again to a new
- * controller. A report is accepted only from the current leader of a partition, so delayed or
+ * controller. A size or rate is accepted only from the current leader of a partition, so delayed or
  * duplicate reports are harmless, and the image bounds the number of entries.
  */
 final class ReportedLoads implements PartitionWeights {
@@ -32,14 +32,30 @@ final class ReportedLoads implements PartitionWeights {
    */
   private static final int MIN_REPORTED_TENTHS = 9;
 
-  /** Refers to the image's instance of the ID, so that the report's instance is not retained. */
+  /**
+   * Refers to the image's instance of the ID, so that the report's instance is not retained.
+   *
+   * @param copied the sizes that the learners have reported
+   */
   private record Load(
       PartitionId partition,
       long bytes,
       long bytesPerSecond,
       long fetchedBytesPerSecond,
       int fetchWindowMs,
-      boolean isWrittenSteadily) {}
+      boolean isWrittenSteadily,
+      Map<NodeId, Long> copied) {
+    Load withCopied(Map<NodeId, Long> sizes) {
+      return new Load(
+          partition,
+          bytes,
+          bytesPerSecond,
+          fetchedBytesPerSecond,
+          fetchWindowMs,
+          isWrittenSteadily,
+          Map.copyOf(sizes));
+    }
+  }
 
   /** A partition whose leader traffic must not change before a time. */
   private record Kept(PartitionId partition, long untilMs) {}
@@ -72,7 +88,11 @@ final class ReportedLoads implements PartitionWeights {
       }
       PartitionId id = partition.id();
       if (partition.leader().filter(report.from()::equals).isPresent()) {
-        newLoads = newLoads.with(id, merged(id, load));
+        newLoads = newLoads.with(id, merged(partition, load));
+      } else if (partition.isLearner(report.from()) && has(id)) {
+        Map<NodeId, Long> copied = copiedByLearners(partition);
+        copied.put(report.from(), load.bytes());
+        newLoads = newLoads.with(id, loads.get(id).orElseThrow().withCopied(copied));
       }
       if (load.leaderKeptMs() > 0) {
         newKept = keeping(newKept, id, receivedMs + load.leaderKeptMs());
@@ -84,7 +104,8 @@ final class ReportedLoads implements PartitionWeights {
   /**
    * Followers see no fetches, so the old rate stays until a new leader has measured for as long.
    */
-  private Load merged(PartitionId id, LoadReport load) {
+  private Load merged(PartitionImage partition, LoadReport load) {
+    PartitionId id = partition.id();
     Optional<Load> longer = loads.get(id).filter(old -> old.fetchWindowMs > load.fetchWindowMs());
     return new Load(
         id,
@@ -92,7 +113,34 @@ final class ReportedLoads implements PartitionWeights {
         load.bytesPerSecond(),
         longer.map(Load::fetchedBytesPerSecond).orElse(load.fetchedBytesPerSecond()),
         longer.map(Load::fetchWindowMs).orElse(load.fetchWindowMs()),
-        load.isWrittenSteadily());
+        load.isWrittenSteadily(),
+        Map.copyOf(copiedByLearners(partition)));
+  }
+
+  private Map<NodeId, Long> copiedByLearners(PartitionImage partition) {
+    Map<NodeId, Long> copied =
+        new HashMap<>(loads.get(partition.id()).map(Load::copied).orElse(Map.of()));
+    copied.keySet().retainAll(partition.learners());
+    return copied;
+  }
+
+  /** Forgets the progress of earlier copies, before a new one begins. */
+  ReportedLoads withoutCopied(PartitionId partition) {
+    return loads
+        .get(partition)
+        .map(
+            it -> new ReportedLoads(loads.with(it.partition, it.withCopied(Map.of())), kept, nowMs))
+        .orElse(this);
+  }
+
+  /** Returns what a broker has yet to receive, if it is a learner or becomes one. */
+  long bytesToCopy(PartitionImage partition, NodeId node) {
+    return loads
+        .get(partition.id())
+        .map(it ->
+            Math.max(
+                0, it.bytes - (partition.isLearner(node) ? it.copied.getOrDefault(node, 0L) : 0)))
+        .orElse(0L);
   }
 
   private static SortedTree<PartitionId, Kept> keeping(

@@ -1,7 +1,6 @@
 package io.dure.controller.topic;
 
 import io.dure.base.NodeId;
-import io.dure.base.PartitionId;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.ControllerContext;
@@ -18,7 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.ToLongFunction;
+import java.util.function.ToLongBiFunction;
 import java.util.stream.Stream;
 
 /**
@@ -27,12 +26,12 @@ import java.util.stream.Stream;
  */
 final class ReassignmentSpace {
   private final ControllerContext context;
-  private final ToLongFunction<PartitionId> sizes;
+  private final ToLongBiFunction<PartitionImage, NodeId> sizes;
   private final Map<NodeId, Long> copying = new HashMap<>();
   private final Map<NodeId, Long> requested = new HashMap<>();
   private final Map<NodeId, String> shortages = new HashMap<>();
 
-  ReassignmentSpace(ControllerContext context, ToLongFunction<PartitionId> sizes) {
+  ReassignmentSpace(ControllerContext context, ToLongBiFunction<PartitionImage, NodeId> sizes) {
     this.context = context;
     this.sizes = sizes;
   }
@@ -71,7 +70,7 @@ final class ReassignmentSpace {
   private void add(Map<NodeId, Long> sums, PartitionImage partition, List<NodeId> nodes) {
     for (NodeId node : nodes) {
       context.backlog().spend(Work.LOOKUP);
-      sums.merge(node, sizes.applyAsLong(partition.id()), Long::sum);
+      sums.merge(node, sizes.applyAsLong(partition, node), Long::sum);
     }
   }
 

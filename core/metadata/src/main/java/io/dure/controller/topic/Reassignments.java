@@ -1,7 +1,6 @@
 package io.dure.controller.topic;
 
 import io.dure.base.NodeId;
-import io.dure.base.PartitionId;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.election.PartitionElections;
@@ -15,7 +14,7 @@ import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.ToLongFunction;
+import java.util.function.ToLongBiFunction;
 
 /**
  * Starts and cancels reassignments. {@code VotingSetChanges} completes them once the new replicas
@@ -31,9 +30,10 @@ public final class Reassignments {
   }
 
   /**
-   * @param sizes the reported sizes of the partitions
+   * @param sizes what a broker has yet to receive of a partition
    */
-  public CommandJob alter(Command.AlterReassignments command, ToLongFunction<PartitionId> sizes) {
+  public CommandJob alter(
+      Command.AlterReassignments command, ToLongBiFunction<PartitionImage, NodeId> sizes) {
     var space = new ReassignmentSpace(context, sizes);
     CommandJob decisions =
         CommandJob.forEach(

@@ -14,6 +14,7 @@ import io.dure.metadata.PartitionImage;
 import io.dure.model.BalanceOutlook;
 import io.dure.model.BalanceOutlook.Kind;
 import io.dure.model.DiskReport;
+import io.dure.model.LoadReport;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -108,6 +109,14 @@ class DiskCapacityTest extends BalancedCluster {
     assertThat(problems()).containsExactly(Kind.BROKER_LOSS_LACKS_SPACE);
 
     kill(4);
+    runSeconds(1);
+    assertThat(
+            describeBalance()
+                .outlook()
+                .problem(Kind.BROKER_LOSS_LACKS_SPACE)
+                .orElseThrow()
+                .brokers())
+        .contains(4);
     runSeconds(25);
 
     assertThat(fullestPercent).isEqualTo(84);
@@ -263,6 +272,18 @@ class DiskCapacityTest extends BalancedCluster {
         .singleElement()
         .asString()
         .contains("copies in progress need up to 40 GB");
+
+    otherBytes.put(4, 65 * GB);
+    reportDisks();
+    cluster.step(
+        new ControllerEvent.LoadsReported(
+            node(4),
+            List.of(new LoadReport(cluster.partition("t", 0).id(), 15 * GB, 0, 0, 0, false, 0))));
+    assertThat(reassign(2)).singleElement().asString().contains("need up to 25 GB");
+    assertThat(describeBalance().outlook().brokers().values())
+        .last()
+        .extracting(BalanceOutlook.Broker::plannedDiskPercent)
+        .isEqualTo(Optional.of(90L));
   }
 
   private List<String> reassign(Integer... indexes) {
@@ -295,5 +316,36 @@ class DiskCapacityTest extends BalancedCluster {
     assertThat(describeBalance().outlook().brokers().values())
         .map(BalanceOutlook.Broker::fullInMs)
         .containsOnly(Optional.ofNullable(fullInMs));
+  }
+
+  @Test
+  void repairLeavesSpaceOnASharedFileSystem() {
+    isShared = true;
+    join(4);
+    create("t", 4);
+    bytes = _ -> GB / 2;
+    live.forEach(it -> otherBytes.put(it, 96 * GB));
+    runSeconds(1);
+
+    kill(4);
+    runSeconds(8);
+
+    assertThat(noMovesInProgress()).isTrue();
+    assertThat(problems()).containsExactly(Kind.REPLICAS_WAIT_FOR_SPACE);
+  }
+
+  @Test
+  @Tag("slow")
+  void sheddingBrokerReceivesNoReplicaAlthoughSpaceIsFreed() {
+    cluster.create("t", 30, 1);
+    bytes = _ -> 4 * GB;
+    otherBytes.put(1, 50 * GB);
+    runSeconds(70);
+    otherBytes.put(1, 0L);
+    runSeconds(2);
+    assertThat(noMovesInProgress()).isTrue();
+
+    runSeconds(35);
+    assertThat(replicaCounts(3)).containsExactly(10, 10, 10);
   }
 }

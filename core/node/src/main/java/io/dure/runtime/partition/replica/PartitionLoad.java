@@ -46,6 +46,7 @@ public final class PartitionLoad {
   private int leaderKeptMs;
   private List<NodeId> replicas = List.of();
 
+  private boolean isLearner;
   private boolean isReportDue = true;
   private float reportedBytes;
   private float reportedBytesPerSecond;
@@ -82,6 +83,7 @@ public final class PartitionLoad {
       isReportDue = true;
     }
     replicas = assigned;
+    isLearner = duty == Duty.LEARNER;
     lastMeasuredMs = nowMs;
     writtenBytes = 0;
   }
@@ -122,7 +124,8 @@ public final class PartitionLoad {
         differs((double) bytes, reportedBytes, MIN_SIZE_CHANGE)
             || differs(bytesPerSecond, reportedBytesPerSecond, MIN_RATE_CHANGE)
             || differs(fetchedBytesPerSecond, reportedFetchedBytesPerSecond, MIN_RATE_CHANGE);
-    boolean isDue = leads ? repeats || isReportDue || hasChanged : repeats && leaderKeptMs > 0;
+    boolean isDue =
+        (leads || isLearner) ? repeats || isReportDue || hasChanged : repeats && leaderKeptMs > 0;
     if (!isDue) {
       return Optional.empty();
     }
