@@ -91,7 +91,7 @@ export function diskOf({disk}) {
     'span',
     {class: 'meter', title: disk.path},
     h('span', {class: 'bar', 'aria-hidden': 'true'}, h('i', {class: fullness, 'width%': percent})),
-    h('span', {}, percent + '%', h('span', {class: 'soft'}, ' · ' + t('br_free', {size: bytes(disk.usableBytes)}))),
+    h('span', {}, percent + '%', h('small', {class: 'soft'}, ' · ' + t('br_free', {size: bytes(disk.usableBytes)}))),
   );
 }
 
@@ -103,7 +103,7 @@ export const brokerLink = b => h('a', {href: '#/brokers/' + b.id}, t('broker', b
 const FACTS = {
   broker_: [brokerLink],
   state: [stateOf],
-  br_address: [b => h('code', {}, b.address), 'minor'],
+  br_address: [b => h('small', {}, h('code', {}, b.address)), 'minor'],
   br_rack: [b => b.rack || '–', 'minor'],
   br_version: [b => h('span', {title: b.version}, b.version?.split(' ')[0] ?? '–'), 'minor'],
   br_leaders: [b => count(b.leads), 'num'],
@@ -126,7 +126,8 @@ export function open(main, {argument, values, state}) {
   if (argument) return one(main, argument, values, state);
   const body = h('div', {class: 'card'}, t('loading'));
   main.append(h('div', {class: 'head'}, h('h1', {}, t('brokers'))), body);
-  const draw = ({brokers, findings}) => [brokerTable(brokers, state.pulse), findingList(findings)];
+  const listed = Object.keys(FACTS).filter(key => key !== 'br_received');
+  const draw = ({brokers, findings}) => [brokerTable(brokers, state.pulse, listed), findingList(findings)];
   return reloading(body, EVERY_MS, () => loadBrokers(state), draw);
 }
 

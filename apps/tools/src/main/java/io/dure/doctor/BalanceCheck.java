@@ -8,6 +8,8 @@ import io.dure.text.PrintableText;
 import io.dure.text.Units;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,23 +67,29 @@ public final class BalanceCheck {
                 Code.FINDING_UNKNOWN, Severity.LOW, "code", PrintableText.escape(problem.kind())));
   }
 
-  /** A disk that is already full has a finding of its own. */
+  /**
+   * Names the earliest time of each severity. A disk that is already full has a finding of its own.
+   */
   private static List<Finding> filling(Map<Integer, BalanceOutlook.Broker> brokers) {
-    Map<Long, List<Integer>> byTime = new TreeMap<>();
+    Map<Severity, Map<Integer, Long>> times = new EnumMap<>(Severity.class);
     brokers.forEach((id, broker) ->
         broker
             .fullInMs()
             .filter(ms -> ms > 0)
-            .ifPresent(ms -> byTime.computeIfAbsent(rounded(ms), _ -> new ArrayList<>()).add(id)));
-    return byTime.entrySet().stream()
+            .ifPresent(ms ->
+                times
+                    .computeIfAbsent(
+                        ms <= URGENT_MS ? Severity.MEDIUM : Severity.LOW, _ -> new TreeMap<>())
+                    .put(id, ms)));
+    return times.entrySet().stream()
         .map(it ->
             Finding.of(
                 Code.DISK_FILLING,
-                it.getKey() <= URGENT_MS ? Severity.MEDIUM : Severity.LOW,
+                it.getKey(),
                 "brokers",
-                Checkup.numbers(it.getValue()),
+                Checkup.numbers(List.copyOf(it.getValue().keySet())),
                 "time",
-                Units.formatDuration(it.getKey())))
+                Units.formatDuration(rounded(Collections.min(it.getValue().values())))))
         .toList();
   }
 

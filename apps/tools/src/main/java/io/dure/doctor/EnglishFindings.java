@@ -174,7 +174,7 @@ final class EnglishFindings {
       case REPLICAS_WAIT_FOR_SPACE ->
           new FindingText(
               "{count} {count:replica|replicas} with {size} {count:waits|wait} for disk space, and cannot be restored or moved: {partitions}.",
-              "Restart an offline broker, add a broker or disk space, or lower the retention of the largest topics. The copies then start automatically.");
+              "Add a broker or disk space, lower the retention of the largest topics, or restart a broker if one is offline. The copies then start automatically.");
       case BROKER_LOSS_LACKS_SPACE ->
           new FindingText(
               "The loss of {brokers:broker|any of the brokers} {brokers} could not be repaired: up to {size} of replicas would not fit on the other disks.",
@@ -189,8 +189,8 @@ final class EnglishFindings {
               "Add disk space or a broker in the same rack, or lower the retention of the largest topics. Manually assigned replicas move only with balance.move.manually.placed.");
       case DISK_FILLING ->
           new FindingText(
-              "The {brokers:disk of broker|disks of brokers} {brokers} will be full in about {time} at the current write rate, before retention limits it.",
-              "Lower retention.ms or retention.bytes of the topics that grow fastest, or add disk space.");
+              "The {brokers:disk of broker|disks of brokers} {brokers} will fill up at the current write rate, before retention takes effect{brokers::|, the first} in about {time}.",
+              "Lower retention.ms or retention.bytes of the topics that grow fastest, or add disk space. Retention deletes only whole segments, so a small disk also needs a small segment.bytes.");
       case UNEVEN_FOR_SPACE ->
           new FindingText(
               "Broker {brokers} has fewer replicas than the others, because its disk has no room for more.",
@@ -317,7 +317,7 @@ final class EnglishFindings {
       case RACK_HAS_MAJORITY ->
           new FindingText(
               "Rack {rack} holds a majority of the replicas of {count} {count:partition|partitions}: {partitions}. If this rack fails, {count:the partition is|they are} unavailable, and acknowledged records may exist only there.",
-              "The balancer spreads the replicas if the other racks (broker.rack) have enough brokers: three replicas need three racks, and five also need three brokers outside the largest rack. Add brokers or reduce the replication factor. Move manually assigned partitions with "
+              "The balancer spreads the replicas if the other racks (broker.rack) have enough brokers with disks below balance.disk.limit.percent: three replicas need three racks, and five also need three brokers outside the largest rack. Add brokers or reduce the replication factor. Move manually assigned partitions with "
                   + DURE
                   + " topic reassign.");
       case RACK_HAS_VOTER_MAJORITY ->

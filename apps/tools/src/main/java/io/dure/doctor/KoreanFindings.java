@@ -165,8 +165,8 @@ final class KoreanFindings {
               "디스크 공간이나 같은 랙의 브로커를 추가하거나 큰 토픽의 보존 기간을 줄이세요. 수동으로 할당한 복제본은 balance.move.manually.placed를 설정해야 이동합니다.");
       case DISK_FILLING ->
           new FindingText(
-              "현재 쓰기 속도라면 보존 한도에 이르기 전인 약 {time} 뒤에 브로커 {brokers}의 디스크가 가득 찹니다.",
-              "가장 빨리 커지는 토픽의 retention.ms 또는 retention.bytes를 줄이거나 디스크 공간을 추가하세요.");
+              "현재 쓰기 속도라면 보존 한도에 이르기 전인 약 {time} 뒤부터 브로커 {brokers}의 디스크가 가득 찹니다.",
+              "가장 빨리 커지는 토픽의 retention.ms 또는 retention.bytes를 줄이거나 디스크 공간을 추가하세요. 보존 정책은 세그먼트 단위로 삭제하므로 디스크가 작으면 segment.bytes도 줄여야 합니다.");
       case UNEVEN_FOR_SPACE ->
           new FindingText(
               "브로커 {brokers}의 디스크에 여유가 없어 다른 브로커보다 복제본이 적습니다.", "같은 몫을 맡기려면 디스크를 늘리세요.");
@@ -275,7 +275,8 @@ final class KoreanFindings {
           new FindingText(
               "파티션 {count}개의 복제본 과반수가 랙 {rack}에 있습니다: {partitions}. 이 랙에 장애가"
                   + " 발생하면 해당 파티션을 사용할 수 없고, 확인 응답된 레코드가 이 랙에만 있을 수 있습니다.",
-              "다른 랙(broker.rack)에 브로커가 충분하면 복제본이 자동으로 분산됩니다. 복제본이 3개이면 랙이"
+              "디스크 사용률이 balance.disk.limit.percent를 넘은 브로커는 복제본을 받지 않습니다. "
+                  + "다른 랙(broker.rack)에 브로커가 충분하면 복제본이 자동으로 분산됩니다. 복제본이 3개이면 랙이"
                   + " 3개 필요하고, 5개이면 가장 큰 랙 밖에 브로커도 3개 있어야 합니다. 브로커를 추가하거나"
                   + " 복제본 수를 줄이세요."
                   + " 수동으로 할당한 파티션은 "

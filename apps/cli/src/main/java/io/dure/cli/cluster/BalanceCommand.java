@@ -104,7 +104,17 @@ final class BalanceCommand implements Callable<Integer> {
     outlook.printFindings(terminalOutput);
     if (view.plan().isEmpty() && view.moving().isEmpty()) {
       boolean isUneven = view.outlook().filter(BalanceOutlook::preventsBalance).isPresent();
-      terminalOutput.line(isUneven ? "the cluster is as balanced as possible for now" : success);
+      List<Integer> offline =
+          view.brokers().keySet().stream()
+              .filter(id -> "absent".equals(view.brokers().get(id)))
+              .toList();
+      if (offline.isEmpty()) {
+        terminalOutput.line(isUneven ? "the cluster is as balanced as possible for now" : success);
+      } else {
+        terminalOutput.line(
+            "the partitions of the offline %s are not moved until balance.grace.ms has passed"
+                .formatted(Plural.list("broker", offline)));
+      }
     }
     return 0;
   }

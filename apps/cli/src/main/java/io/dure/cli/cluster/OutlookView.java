@@ -1,6 +1,7 @@
 package io.dure.cli.cluster;
 
 import static io.dure.text.Json.object;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.TerminalOutput;
@@ -95,7 +96,12 @@ record OutlookView(BalanceReport report) {
       throw new CommandException(
           FindingTexts.ENGLISH.description(waiting.get())
               + " "
-              + FindingTexts.ENGLISH.remedy(waiting.get()));
+              + FindingTexts.ENGLISH.remedy(waiting.get())
+              + broker
+                  .map(id ->
+                      " Broker %d must keep its data until then. To cancel, run: %s broker undrain %1$d"
+                          .formatted(id, DURE))
+                  .orElse(""));
     }
   }
 
@@ -130,6 +136,8 @@ record OutlookView(BalanceReport report) {
             object(
                 "code",
                 it.code().name(),
+                "severity",
+                it.severity().name(),
                 "what",
                 FindingTexts.ENGLISH.description(it),
                 "remedy",

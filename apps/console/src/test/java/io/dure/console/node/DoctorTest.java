@@ -299,6 +299,6 @@ class DoctorTest {
         .map(FindingTexts.ENGLISH::description)
         .containsExactly(
             "2 replicas with 3.0 GB wait for disk space, and cannot be restored or moved: orders-0, ….",
-            "The disks of brokers 1, 2 will be full in about 5h at the current write rate, before retention limits it.");
+            "The disks of brokers 1, 2 will fill up at the current write rate, before retention takes effect, the first in about 5h.");
   }
 }
