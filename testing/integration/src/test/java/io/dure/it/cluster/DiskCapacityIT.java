@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -60,22 +61,28 @@ class DiskCapacityIT {
       mount(VOLUME_MIB);
     }
     ClusterFork cluster = ClusterFork.start(3, directory, "balance.grace.ms=3000", rack);
+    try {
+      cluster.join(directory, "balance.grace.ms=3000", rack.replace("{node}", "4"));
+      fill(cluster, share);
+    } catch (Exception | AssertionError e) {
+      cluster.close();
+      throw e;
+    }
+    return cluster;
+  }
+
+  private void fill(ClusterFork cluster, double share) throws Exception {
     try (Admin admin = cluster.admin();
         var producer =
             new KafkaProducer<>(
                 Map.of("bootstrap.servers", cluster.bootstrap(), "linger.ms", 0),
                 new ByteArraySerializer(),
                 new ByteArraySerializer())) {
-      cluster.join(directory, "balance.grace.ms=3000", rack.replace("{node}", "4"));
       admin.createTopics(List.of(new NewTopic("t", PARTITIONS, (short) 3))).all().get();
       for (int i = 0; fullness(1) < share; i++) {
         producer.send(new ProducerRecord<>("t", i % PARTITIONS, null, new byte[250_000])).get();
       }
-    } catch (Exception | AssertionError e) {
-      cluster.close();
-      throw e;
     }
-    return cluster;
   }
 
   private static DureProcess.Result dure(ClusterFork cluster, String command) throws Exception {
@@ -171,6 +178,32 @@ class DiskCapacityIT {
       assertThat(dure(source, "topic truncate large --partition 0 --to 150 --yes").status())
           .isZero();
       await(cluster, "topic describe large", " 300 ");
+    }
+  }
+
+  @Tag("soak")
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void restoreThatDoesNotFitLeavesOtherTopicsWritable(boolean isShared) throws Exception {
+    for (int i = 0; i < (isShared ? 1 : 3); i++) {
+      mount(isShared ? 600 : VOLUME_MIB);
+    }
+    String store = "backup.url=" + Files.createDirectory(directory.resolve("store")).toUri();
+    try (var cluster =
+        ClusterFork.start(3, isShared ? volumes.getFirst().path() : directory, store)) {
+      fill(cluster, 0.6);
+      assertThat(dure(cluster, "backup create").status()).isZero();
+      var restore =
+          new FutureTask<>(() -> dure(cluster, "backup restore --topic t --as copy --yes"));
+      Thread.ofVirtual().start(restore);
+
+      await(cluster, "backup status", "too full for copies");
+      try (var load = new SteadyLoad(cluster.bootstrap(), "t", PARTITIONS, 50)) {
+        load.awaitMore(4 * PARTITIONS);
+      }
+      assertThat(fullest).isLessThan(0.95);
+      assertThat(dure(cluster, "backup restore --cancel").status()).isZero();
+      assertThat(restore.get().errors()).contains("canceled");
     }
   }
 }

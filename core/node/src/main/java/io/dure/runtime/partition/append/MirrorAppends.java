@@ -1,6 +1,7 @@
 package io.dure.runtime.partition.append;
 
 import io.dure.base.DiskException;
+import io.dure.base.NodeId;
 import io.dure.config.BalanceKeys;
 import io.dure.log.AppendInfo;
 import io.dure.log.AppendOrigin;
@@ -144,10 +145,17 @@ public final class MirrorAppends {
     DiskLimits limits =
         DiskLimits.of(host.services().metadata().image(), host.services().context()::diskOf);
     return host.partition().image().replicas().stream()
-        .filter(node -> limits.room(node, DiskLimits.Mark.OVERFULL) < bytes)
+        .filter(node ->
+            limits.room(node, DiskLimits.Mark.OVERFULL) < simultaneousBytes(limits, node, bytes))
         .findFirst()
         .map(node ->
             "the disk of broker %d is too full for copies; free space, or raise %s"
                 .formatted(node.value(), BalanceKeys.DISK_LIMIT.key()));
+  }
+
+  /** Each broker on a file system may be sending such an append to all others at this moment. */
+  private static long simultaneousBytes(DiskLimits limits, NodeId node, int bytes) {
+    long brokers = limits.sharers(node).size();
+    return brokers * brokers * bytes;
   }
 }
