@@ -13,7 +13,7 @@ export function open(main) {
   const state = h('span', {class: 'soft'});
   main.append(
     h('div', {class: 'head'}, h('h1', {}, t('moves')), state),
-    h('div', {class: 'stack'}, body, planned, carries),
+    h('div', {class: 'stack'}, body, carries, planned),
   );
   let asked = 0;
 
