@@ -19,6 +19,7 @@ import io.dure.quorum.QuorumSettings;
 import io.dure.replication.ReplicaSettings;
 import io.dure.runtime.Node;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
+import io.dure.runtime.settings.JournalSettings;
 import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.EventCounts;
 import io.dure.sim.SimClient;
@@ -37,6 +38,9 @@ import java.util.Optional;
  */
 final class FastCluster {
   static final int SPEED = 20;
+
+  /** The default journal grows in steps that are larger than the reserve of these disks. */
+  private static final JournalSettings JOURNAL = new JournalSettings(16 << 10, 4, 400);
 
   final SimCluster nodes;
   final SimClient client;
@@ -71,6 +75,7 @@ final class FastCluster {
                     "0"))
             .withTuning(it ->
                 Modified.of(it)
+                    .with(NodeSettings::journal, JOURNAL)
                     .with(NodeSettings::loadRoundMs, NodeSettings.LOAD_ROUND_MS / SPEED)
                     .with(NodeSettings::rack, Optional.ofNullable(racks.get(it.self())))
                     .get());
