@@ -4,7 +4,6 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.controller.api.Command;
 import io.dure.memory.Budget;
-import io.dure.memory.MemoryUse;
 import io.dure.metadata.PartitionImage;
 import io.dure.runtime.partition.append.ProducerMemory;
 import io.dure.security.Acl;
@@ -14,7 +13,6 @@ import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
-import io.dure.sim.Violation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,15 +36,6 @@ final class BudgetScenario {
   BudgetScenario(NodeWorld world, SimRng rng) {
     this.world = world;
     this.rng = rng;
-  }
-
-  /** Checks the invariant that applies after every turn, at every level with complete nodes. */
-  static void check(SimNode sim) {
-    for (MemoryUse use : sim.node().memory().usage()) {
-      if (use.usedBytes() < 0 || use.usedBytes() > use.limitBytes()) {
-        throw new Violation("no memory budget is exceeded: %s has %s".formatted(sim.id(), use));
-      }
-    }
   }
 
   void run() {

@@ -156,11 +156,12 @@ final class NodeProcesses {
     listener.onStart(sim, clusters.get(node));
     sim.maxFlushUs(world.faults().maxFlushMs() * 1000L);
     sim.turnUs(processors::turnUs);
+    var budgets = new BudgetCheck(sim);
     sim.afterEachTurn(() -> {
       if (world.checksReplicas()) {
         world.disk(node).inspect(() -> world.observer().inspect(incarnation, sim));
         world.acls().checkBroker(incarnation);
-        BudgetScenario.check(sim);
+        budgets.check(world.scheduler().nowMs());
       }
       world.disk(node).inspect(() -> listener.afterTurn(sim));
     });
