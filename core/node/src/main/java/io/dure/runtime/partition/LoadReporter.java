@@ -7,6 +7,7 @@ import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.runtime.partition.replica.ReplicaServices;
 import io.dure.runtime.peer.PeerMessage;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -34,6 +35,12 @@ final class LoadReporter {
   private static final int MIN_PER_PERIOD = 100;
 
   private static final int MAX_ROUNDS_BETWEEN = 32;
+
+  /**
+   * Two heartbeats, so that the controller never deducts copied bytes that the free space does not
+   * show yet.
+   */
+  private static final long PROGRESS_DELAY_MS = 400;
 
   private final ReplicaServices services;
   private final Supplier<Map<PartitionId, ReplicaHost>> hosts;
@@ -65,13 +72,17 @@ final class LoadReporter {
     nextMs = nowMs + intervalMs;
     beginRoundIfDue();
     var changed = new ArrayList<LoadReport>();
+    var progress = new LinkedHashMap<ReplicaHost, LoadReport>();
     int share = (int) (round.size() * intervalMs / roundMs) + 1;
     int until = Math.min(round.size(), roundAt + Math.clamp(share, MIN_PER_PERIOD, MAX_PER_PERIOD));
     for (; roundAt < until; roundAt++) {
       ReplicaHost host = round.get(roundAt);
       if (!host.isClosed()) {
-        collect(host, nowMs, changed);
+        collect(host, nowMs, changed, progress);
       }
+    }
+    if (!progress.isEmpty()) {
+      services.context().loop().schedule(PROGRESS_DELAY_MS, () -> sendProgress(progress));
     }
     if (!changed.isEmpty()) {
       services.toController(new PeerMessage.Loads(changed));
@@ -97,7 +108,11 @@ final class LoadReporter {
         : rounds % MAX_ROUNDS_BETWEEN == 0;
   }
 
-  private void collect(ReplicaHost host, long nowMs, List<LoadReport> changed) {
+  private void collect(
+      ReplicaHost host,
+      long nowMs,
+      List<LoadReport> changed,
+      Map<ReplicaHost, LoadReport> progress) {
     PartitionLoad.Duty other =
         host.isLearner() ? PartitionLoad.Duty.LEARNER : PartitionLoad.Duty.FOLLOWER;
     // A partition that cannot open its epoch needs a repair, which waits for its size.
@@ -111,6 +126,19 @@ final class LoadReporter {
             host.partition().image().replicas());
     host.load()
         .takeReport(host.id(), host.log().sizeBytes(), roundMs, reportsAll())
-        .ifPresent(changed::add);
+        .ifPresent(report -> {
+          if (host.isLearner()) {
+            progress.put(host, report);
+          } else {
+            changed.add(report);
+          }
+        });
+  }
+
+  private void sendProgress(Map<ReplicaHost, LoadReport> progress) {
+    progress.keySet().removeIf(host -> host.isClosed() || !host.isLearner());
+    if (!progress.isEmpty()) {
+      services.toController(new PeerMessage.Loads(List.copyOf(progress.values())));
+    }
   }
 }
