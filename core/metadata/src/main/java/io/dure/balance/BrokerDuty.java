@@ -29,7 +29,7 @@ public enum BrokerDuty {
   DECOMMISSIONED;
 
   /** Returns whether the broker's replicas must move to other brokers. */
-  boolean isLeaving() {
+  public boolean isLeaving() {
     return this == LOST || this == DECOMMISSIONED;
   }
 }

@@ -6,9 +6,7 @@ import io.dure.balance.Move;
 import io.dure.balance.Planner;
 import io.dure.base.Identity;
 import io.dure.base.NodeId;
-import io.dure.base.PartitionId;
 import io.dure.controller.api.BalanceSettings;
-import io.dure.controller.api.ControllerEffect;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.election.PartitionElections;
 import io.dure.controller.election.RequestedReplicationFactor;
@@ -20,8 +18,6 @@ import io.dure.metadata.DiskLimits;
 import io.dure.metadata.DiskLimits.Mark;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.PartitionImage;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -83,7 +79,7 @@ public final class BalancerExecutor {
       List<Move> moves,
       List<Move> admitted,
       BrokerBytes bytes,
-      List<PartitionId> withoutSpace) {}
+      List<PartitionImage> canceled) {}
 
   public BalancerExecutor(ControllerContext context, PartitionElections partitionElections) {
     this.context = context;
@@ -143,14 +139,14 @@ public final class BalancerExecutor {
   private static Plan plan(Pass pass) {
     PlanInput input = pass.input;
     var bytes = new BrokerBytes(input);
-    List<PartitionId> withoutSpace =
-        bytes.reassigned.stream()
-            .filter(it -> learnerWithoutSpace(it, input.disks()).isPresent())
-            .limit(PlanInput.MAX_PLANNED_MOVES)
-            .map(PartitionImage::id)
-            .toList();
+
     if (!input.settings().enabled()) {
-      return new Plan(pass.tolerance.withoutMoves(), List.of(), List.of(), bytes, withoutSpace);
+      return new Plan(
+          pass.tolerance.withoutMoves(),
+          List.of(),
+          List.of(),
+          bytes,
+          MoveCancellations.find(input, bytes.reassigned, List.of()));
     }
     // A round of exchanges ends before the next one begins.
     boolean isReordering = bytes.reassigned.stream().anyMatch(it -> it.learners().isEmpty());
@@ -160,19 +156,13 @@ public final class BalancerExecutor {
             : pass.tolerance;
     List<Move> moves =
         Planner.nextRound(input.layout(bytes), tolerance, PlanInput.MAX_PLANNED_MOVES);
+    List<Move> admitted = MoveLimits.admitted(moves, input, bytes);
     return new Plan(
-        tolerance, moves, MoveLimits.admitted(moves, input, bytes), bytes, withoutSpace);
-  }
-
-  private static Optional<NodeId> learnerWithoutSpace(PartitionImage partition, DiskLimits disks) {
-    // A move within one file system frees as much as it takes.
-    return partition.learners().stream()
-        .filter(node -> disks.isAbove(node, Mark.OVERFULL))
-        .filter(node ->
-            disks.isAbove(node, Mark.CRITICAL)
-                || (!partition.manuallyAssigned()
-                    && Collections.disjoint(disks.sharers(node), partition.removing())))
-        .findFirst();
+        tolerance,
+        moves,
+        admitted,
+        bytes,
+        MoveCancellations.find(input, bytes.reassigned, admitted));
   }
 
   private void onPlanned(Pass pass, Plan plan) {
@@ -198,32 +188,9 @@ public final class BalancerExecutor {
     if (isIdle && !plan.moves.isEmpty()) {
       lastPass = Optional.empty(); // the moves may be waiting for their sizes
     }
-    cancel(plan.withoutSpace);
+    MoveCancellations.cancel(context, plan.canceled, input());
     PlanInput now = input();
     start(plan.admitted.stream().filter(move -> pass.input.isStillValid(move, now)).toList());
-  }
-
-  /** Ends the copies whose disks have filled up since they began, which frees their space. */
-  private void cancel(List<PartitionId> copies) {
-    DiskLimits disks = context.placement().disks();
-    List<String> entries = new ArrayList<>();
-    for (PartitionImage partition :
-        copies.stream().flatMap(id -> context.image().partition(id).stream()).toList()) {
-      learnerWithoutSpace(partition, disks)
-          .ifPresent(node -> {
-            context.enqueue(new MetadataRecord.TargetSet(partition.id(), List.of()));
-            entries.add(
-                "canceled the copy of %s-%d to broker %d"
-                    .formatted(
-                        context.image().topic(partition.id().topic()).orElseThrow().name(),
-                        partition.id().index(),
-                        node.value()));
-          });
-    }
-    if (!entries.isEmpty()) {
-      context.flush();
-      context.emit(new ControllerEffect.Audit("a disk is nearly full", entries));
-    }
   }
 
   /** Starts the moves in one batch, because each batch copies the partition lists of its topics. */

@@ -243,6 +243,22 @@ class DiskCapacityTest extends BalancedCluster {
   }
 
   @Test
+  void moveToALostBrokerIsCanceledIfNoOtherDiskHasRoom() {
+    completesCopies = false;
+    create("t", 4);
+    bytes = _ -> 19 * GB;
+    join(4);
+    runSeconds(3);
+    assertThat(noMovesInProgress()).isFalse();
+
+    kill(4);
+    runSeconds(25);
+
+    assertThat(noMovesInProgress()).isTrue();
+    assertThat(replicaCounts(4)).containsExactly(4, 4, 4, 0);
+  }
+
+  @Test
   void newPartitionsAvoidFullDisks() {
     otherBytes.putAll(Map.of(2, 99 * GB, 4, 81 * GB));
     join(4);
