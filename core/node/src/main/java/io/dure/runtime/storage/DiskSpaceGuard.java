@@ -163,6 +163,9 @@ public final class DiskSpaceGuard {
    * Returns true if {@code bytes} may be written for a new replica, which stops before producers.
    */
   public boolean acceptsCopy(long bytes) {
+    if (freeBytes.get() - bytes < refreshBelow) {
+      refreshFreeSpace(); // another program may have written since the last query
+    }
     return !isLow() && freeBytes.get() - bytes >= copyFloor;
   }
 

@@ -32,7 +32,18 @@ class DiskSpaceGuardTest {
     assertThat(withFreeBytes(499).acceptsReplication(0)).isFalse();
   }
 
-  @Test
+    @Test
+  void largeCopyNoticesTheWritesOfAnotherProgram() {
+    DiskSpaceGuard guard = withFreeBytes(10_000);
+    assertThat(guard.acceptsCopy(800)).isTrue();
+
+    disk.capacity(1_500);
+
+    assertThat(guard.acceptsCopy(800)).isFalse();
+    assertThat(guard.isLow()).isFalse();
+  }
+
+@Test
   void fileSystemWithoutASizeIsNeverFull() {
     DiskSpaceGuard guard = withFreeBytes(0);
     guard.wrote(1 << 20);
