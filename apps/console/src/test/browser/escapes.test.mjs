@@ -49,7 +49,7 @@ export default async function ({page, broker, check, until, dismiss, capture}) {
 
   // The dialog's event arrives after the address has changed, and must not navigate back.
   await dialog.evaluate((open, address) => {
-    location.hash = address;
+    globalThis.location.hash = address;
     open.dispatchEvent(new Event('close'));
   }, `#/topics/${TOPIC}/groups`);
   await shows('a group is escaped', page.locator('.list a'), SHOWN);

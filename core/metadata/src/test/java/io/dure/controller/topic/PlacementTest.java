@@ -195,8 +195,8 @@ class PlacementTest {
           all.put(move.partition(), move.to());
           if (move.partition()
               .topic()
-              .equals(
-                  id)) { // Mixed replication factors in unequal racks can leave an older topic uneven.
+              .equals(id)) { // Mixed replication factors in unequal racks can leave an older topic
+            // uneven.
             assertThat(racks.size() % 3).as("%s", move).isNotZero();
             changed++;
           }

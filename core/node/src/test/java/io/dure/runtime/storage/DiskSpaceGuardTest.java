@@ -32,7 +32,7 @@ class DiskSpaceGuardTest {
     assertThat(withFreeBytes(499).acceptsReplication(0)).isFalse();
   }
 
-    @Test
+  @Test
   void largeCopyNoticesTheWritesOfAnotherProgram() {
     DiskSpaceGuard guard = withFreeBytes(10_000);
     assertThat(guard.acceptsCopy(800)).isTrue();
@@ -43,7 +43,7 @@ class DiskSpaceGuardTest {
     assertThat(guard.isLow()).isFalse();
   }
 
-@Test
+  @Test
   void fileSystemWithoutASizeIsNeverFull() {
     DiskSpaceGuard guard = withFreeBytes(0);
     guard.wrote(1 << 20);
