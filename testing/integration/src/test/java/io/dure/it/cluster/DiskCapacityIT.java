@@ -60,7 +60,8 @@ class DiskCapacityIT {
     for (int i = 0; i < 4; i++) {
       mount(VOLUME_MIB);
     }
-    ClusterFork cluster = ClusterFork.start(3, directory, "balance.grace.ms=3000", rack);
+    ClusterFork cluster =
+        ClusterFork.start(3, directory, "balance.grace.ms=3000", "console=127.0.0.1:0", rack);
     try {
       cluster.join(directory, "balance.grace.ms=3000", rack.replace("{node}", "4"));
       fill(cluster, share);
