@@ -184,7 +184,7 @@ final class Fetcher {
 
   private void updateSession() {
     if (session.isEmpty() && context.nowMs() - contact.receivedMs() > MAX_IDLE_MS) {
-      routes.values().forEach(Route::interrupt);
+      routes.values().forEach(Route::onIdle);
     }
     for (SourcePartition partition : changed) {
       Optional<Route> route = Optional.ofNullable(routes.get(partition));

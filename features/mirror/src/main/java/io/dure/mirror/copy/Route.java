@@ -138,6 +138,15 @@ final class Route {
     copier.copy().onInterrupted();
   }
 
+  /**
+   * Like {@link #interrupt}, for a pause between fetches, which may be the backoff after a storage
+   * error.
+   */
+  void onIdle() {
+    unconfirm();
+    copier.copy().onInterrupted();
+  }
+
   /** Records that the source cannot read the fetch offset from its disk or its store. */
   void onStorageError(String reason, long nowMs) {
     PartitionCopy copy = copier.copy();

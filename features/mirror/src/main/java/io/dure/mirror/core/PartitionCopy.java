@@ -45,8 +45,18 @@ public final class PartitionCopy {
 
   private Optional<CopyStop> stopping = Optional.empty();
 
-  /** Whether the source may have another log than at its last response. */
-  private boolean interrupted = true;
+  /** Whether the last batch must be compared with the source's. */
+  private enum Comparison {
+    /** The source may have another log than at its last response. */
+    DUE,
+    /**
+     * The source cannot return the batch. Until its next response, no interruption changes that.
+     */
+    WAIVED,
+    DONE
+  }
+
+  private Comparison comparison = Comparison.DUE;
 
   private boolean isTiered;
 
@@ -113,14 +123,16 @@ public final class PartitionCopy {
    * reuses its leader epochs, so only the batch itself shows that the log is another one.
    */
   public void onInterrupted() {
-    interrupted = true;
+    if (comparison == Comparison.DONE) {
+      comparison = Comparison.DUE;
+    }
   }
 
   /**
    * Records that the source has removed the last batch or cannot read it, so it is not compared.
    */
   public void onLastBatchUnavailable() {
-    interrupted = false;
+    comparison = Comparison.WAIVED;
   }
 
   /** Compares the response's first batch with the last one, and skips what must not be copied. */
@@ -146,13 +158,13 @@ public final class PartitionCopy {
   public void onFetched(Fetched fetched) {
     sourceEnd = Optional.of(fetched.highWatermark());
     if (!isComparing()) {
-      interrupted = false;
+      comparison = Comparison.DONE;
     } else if (!SourceBatches.isCut(fetched.batches(), fetched.batches().position())) {
       compare(fetched.batches());
       if (isStopped()) {
         return;
       }
-      interrupted = false;
+      comparison = Comparison.DONE;
     }
     if (log.end() <= origin()) {
       horizon.restart(fetched.sentWallMs());
@@ -166,6 +178,9 @@ public final class PartitionCopy {
 
   /** Records that the source's high watermark was unchanged at or after {@code wallMs}. */
   public void onUnchanged(long wallMs) {
+    if (comparison == Comparison.WAIVED) {
+      comparison = Comparison.DONE;
+    }
     sourceEnd
         .filter(_ -> !isComparing())
         .ifPresent(it -> horizon.observe(it, wallMs, log.committed()));
@@ -248,7 +263,9 @@ public final class PartitionCopy {
 
   /** Returns whether the last batch must be fetched again before copying continues. */
   public boolean isComparing() {
-    return interrupted && log.last().isPresent() && log.end() > Math.max(log.start(), origin());
+    return comparison == Comparison.DUE
+        && log.last().isPresent()
+        && log.end() > Math.max(log.start(), origin());
   }
 
   /** Returns the offset to fetch, or empty if the source's log start offset is required first. */

@@ -86,6 +86,25 @@ class TieredCopyTest {
   }
 
   @Test
+  void failedStoreDelaysRecordsOnlyForSomeTimeIfNoOtherPartitionIsFetched() {
+    node.link.latencyMs = 30;
+    node.source.get("b").write("k=0", "k=1", "k=2");
+    node.settle();
+    node.whilePaused(() ->
+        node.source
+            .values()
+            .forEach(log -> {
+              log.localStart = 3;
+              log.hasFailedStore = true;
+              log.write("k=3");
+            }));
+
+    node.loop.advance(40_000);
+
+    assertThat(copy.end).isEqualTo(4);
+  }
+
+  @Test
   void lastBatchIsComparedAfterAShortFailureOfTheSourcesStore() {
     source.localStart = 3;
     source.hasFailedStore = true;

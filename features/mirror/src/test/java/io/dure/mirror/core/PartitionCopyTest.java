@@ -233,6 +233,20 @@ class PartitionCopyTest {
   }
 
   @Test
+  void deletedLastBatchIsNotRequestedAgainAfterASlowLookup() {
+    fetch(0, 2, data(0, 0, "a=1"), data(1, 0, "a=2"));
+    copy.onInterrupted();
+    copy.onOutOfRange(2, 3);
+
+    copy.onInterrupted();
+    assertThat(copy.fetchOffset()).contains(2L);
+
+    fetch(2, 3, data(2, 0, "a=3"));
+    copy.onInterrupted();
+    assertThat(copy.isComparing()).isTrue();
+  }
+
+  @Test
   void deletedRecordsStopThePartitionEvenIfNothingWasCopied() {
     fetch(0, 0);
     copy.onOutOfRange(7, 9);

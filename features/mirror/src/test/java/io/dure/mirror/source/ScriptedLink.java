@@ -48,6 +48,9 @@ public final class ScriptedLink implements SourceLink {
   /** The response to Metadata requests for all topics. */
   public final MetadataResponseData metadata = new MetadataResponseData().setClusterId("source");
 
+  /** The time that a successful request takes. */
+  public long latencyMs;
+
   private final Map<ApiKeys, Function<Sent, ApiMessage>> scripts = new HashMap<>();
   private final FakeLoop loop;
 
@@ -142,7 +145,8 @@ public final class ScriptedLink implements SourceLink {
         return;
       }
       response.read(bytes, version);
-      caller.execute(
+      Executor later = latencyMs == 0 ? caller : task -> loop.schedule(latencyMs, task);
+      later.execute(
           () -> done.accept(new SourceResult.Ok<>(new SourceLink.Response(version, response))));
     }
   }
