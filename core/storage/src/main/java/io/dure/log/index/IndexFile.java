@@ -166,7 +166,9 @@ public final class IndexFile implements IndexReader {
         file.flush();
       }
       isTrimmed = true;
-      file.write(position, page.slice(stored, count));
+      if (unwritten() > 0) {
+        file.write(position, page.slice(stored, count));
+      }
     }
     // Readers close behind the producers need these entries. Lookups by time read the file.
     if (unwritten() > 0 && staging.isEmpty() && kind != IndexKind.TIMES) {
@@ -175,6 +177,16 @@ public final class IndexFile implements IndexReader {
       cache(new IndexPage(kind, tailFirst, count, exact));
     }
     endAt(page, count);
+  }
+
+  /** Reads the last stored byte. An append to a block that the device cannot read would fail. */
+  public void checkAppendable() {
+    Optional<DiskFile> found = stored == 0 ? Optional.empty() : files.disk().openExisting(path());
+    if (found.isPresent()) {
+      try (DiskFile file = found.get()) {
+        file.read((long) stored * kind.entryBytes - 1, ByteBuffer.allocate(1));
+      }
+    }
   }
 
   /** Gives a staged index the name of the index that it replaces. */

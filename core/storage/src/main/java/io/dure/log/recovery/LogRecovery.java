@@ -318,6 +318,9 @@ public final class LogRecovery {
       Segment segment = last ? Segment.at(files, recoveryPoint) : Segment.closed(files, extent);
       segments.add(segment);
     }
+    if (segments.getLast().mayHaveAborted()) {
+      segments.getLast().aborted().file().checkAppendable();
+    }
     Optional<DiskException> unindexed =
         segments.getLast().indexes().recover(recoveryPoint, settings);
     if (unindexed.isPresent() && hasMoreData(segments.getLast())) {
