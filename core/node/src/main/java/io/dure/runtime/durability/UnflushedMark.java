@@ -28,6 +28,7 @@ public record UnflushedMark(String bootId, OptionalLong journal) {
   static final UnflushedMark LOST = new UnflushedMark("lost", OptionalLong.empty());
 
   private static final List<String> NAMES = List.of("unflushed", "unflushed.copy");
+  private static final String NEXT = ".next";
   private static final String JOURNAL = "\njournal ";
   private static final int MAX_BYTES = 256;
   private static final Pattern PARTITION_DIRECTORY = Pattern.compile(".+-[0-9]+");
@@ -91,22 +92,30 @@ public record UnflushedMark(String bootId, OptionalLong journal) {
     return text + " " + Long.toHexString(crc.getValue());
   }
 
-  /** Writes the mark to the directory. The change is durable on return. */
+  /**
+   * Writes the mark to the directory. The change is durable on return. Each file is renamed into
+   * place, because a torn one would make the replica incomplete.
+   */
   public void write(Disk disk, String directory) {
     for (String name : NAMES) {
-      try (DiskFile file = disk.open(directory + "/" + name)) {
+      String next = directory + "/" + name + NEXT;
+      try (DiskFile file = disk.open(next)) {
         ByteBuffer text = StandardCharsets.UTF_8.encode(text());
         file.resize(text.remaining());
         file.write(0, text);
         file.flush();
       }
+      disk.rename(next, directory + "/" + name);
     }
     disk.flushDirectory(directory);
   }
 
   /** Removes the mark. The change is durable on return. */
   public static void delete(Disk disk, String directory) {
-    NAMES.forEach(name -> disk.delete(directory + "/" + name));
+    for (String name : NAMES) {
+      disk.delete(directory + "/" + name);
+      disk.delete(directory + "/" + name + NEXT);
+    }
     disk.flushDirectory(directory);
   }
 }

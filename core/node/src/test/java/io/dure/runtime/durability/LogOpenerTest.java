@@ -1,23 +1,31 @@
 package io.dure.runtime.durability;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dure.base.DiskException;
 import io.dure.base.Modified;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchSpan;
+import io.dure.log.format.ControlBatch;
 import io.dure.log.format.LogFixture;
+import io.dure.log.format.TxnMarker;
 import io.dure.log.index.LogFiles;
+import io.dure.log.segment.AbortedTxn;
 import io.dure.log.settings.LogSettings;
 import io.dure.replication.ReplicaState;
 import io.dure.runtime.loop.ManualFlushes;
 import io.dure.runtime.settings.JournalSettings;
 import io.dure.runtime.states.ReplicaStates;
+import io.dure.runtime.states.UnreadableFileRewrite;
 import io.dure.runtime.storage.NewDirectories;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -120,5 +128,43 @@ class LogOpenerTest {
     writeUnmarkedEntry(EPOCH + 1);
 
     assertThat(restart(new ReplicaState(EPOCH, EPOCH)).log().endOffset()).isEqualTo(1);
+  }
+
+  @Test
+  void powerLossWhileTheMarkIsWrittenLeavesTheReplicaComplete() {
+    logWithOneFlushedRecord();
+    for (int attempt = 0; attempt < 60; attempt++) {
+      var mark = new UnflushedMark(disk.bootId(), OptionalLong.of(journal().newMark()));
+      disk.failFlushAfter(attempt % 3);
+      assertThatThrownBy(() -> mark.write(disk, DIRECTORY)).isInstanceOf(DiskException.class);
+      disk.crash();
+
+      assertThat(UnflushedMark.read(disk, DIRECTORY)).isIn(Optional.empty(), Optional.of(mark));
+      UnflushedMark.delete(disk, DIRECTORY);
+    }
+  }
+
+  @Test
+  void unreadableEndOfTheAbortedIndexDoesNotPreventAppendsAfterARestart() {
+    PartitionLog log = logWithOneFlushedRecord();
+    abort(log, 1);
+    log.close();
+    disk.failReads(DIRECTORY + "/00000000000000000000.txnindex", 0, 1);
+
+    log = UnreadableFileRewrite.opening(disk, () -> PartitionLog.open(disk, DIRECTORY, settings));
+    abort(log, 2);
+    log.close();
+
+    assertThat(PartitionLog.open(disk, DIRECTORY, settings).abortedIn(0, 5))
+        .extracting(AbortedTxn::producerId)
+        .containsExactly(1L, 2L);
+  }
+
+  private static void abort(PartitionLog log, long producer) {
+    ByteBuffer batch = LogFixture.batch(1, producer, 0, 0);
+    LogFixture.transactional(batch, producer, 0, 0);
+    log.appendAsLeader(batch, EPOCH, 0);
+    log.appendAsLeader(
+        ControlBatch.of(new TxnMarker(producer, (short) 0, 1, false, (short) 1), 0), EPOCH, 0);
   }
 }
