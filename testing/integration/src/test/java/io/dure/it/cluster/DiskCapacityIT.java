@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(420)
 class DiskCapacityIT {
   private static final int PARTITIONS = 24;
-  private static final int VOLUME_MIB = 200;
+  private static final int VOLUME_MIB = Integer.getInteger("volume.mib", 200);
 
   @TempDir Path directory;
 
