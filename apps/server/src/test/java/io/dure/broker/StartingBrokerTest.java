@@ -30,9 +30,34 @@ import org.junit.jupiter.api.Test;
 
 /** Sends the examples of every operation to a broker that has not loaded its metadata. */
 class StartingBrokerTest {
-  private static final class Outcome implements Responder {
+  private static final class Outcome implements Responder, ConnectionSignals {
     Optional<ApiMessage> response = Optional.empty();
     boolean isClosed;
+    boolean isBacklogged;
+
+    @Override
+    public void setBacklogged(boolean backlogged) {
+      isBacklogged = backlogged;
+    }
+
+    @Override
+    public void whenClosed(String name, Runnable then) {}
+
+    @Override
+    public void whenAwaited(Runnable then) {}
+
+    @Override
+    public long pause(long ms) {
+      return ms;
+    }
+
+    @Override
+    public void closeAfterResponses() {}
+
+    @Override
+    public boolean tryPromptRefresh(long failureMs) {
+      return false;
+    }
 
     @Override
     public void respond(ApiMessage sent) {
@@ -65,7 +90,7 @@ class StartingBrokerTest {
                 new Endpoint("host1", 9091),
                 AuthorizationFixture.SUPER_USER,
                 ClientSoftware.UNKNOWN,
-                ConnectionSignals.NONE,
+                outcome,
                 broker.cluster.loop,
                 100),
             outcome);
@@ -151,6 +176,22 @@ class StartingBrokerTest {
     broker.cluster.caughtUp = true;
     broker.advance(100);
     assertThat(finalErrors(rule, outcome.response.orElseThrow())).isEmpty();
+  }
+
+  @Test
+  void waitingCommitKeepsLaterRequestsFromStarting() {
+    var broker = new AuthorizationFixture();
+    PermissionsRule rule = ruleOf(ApiKeys.OFFSET_COMMIT);
+    ApiMessage request = rule.request().apply(broker);
+    broker.cluster.caughtUp = false;
+    Outcome outcome = send(broker, rule, request);
+    assertThat(outcome.isBacklogged).isTrue();
+
+    broker.cluster.caughtUp = true;
+    broker.advance(100);
+
+    assertThat(outcome.response).isPresent();
+    assertThat(outcome.isBacklogged).isFalse();
   }
 
   @Test

@@ -45,8 +45,8 @@ public final class Dispatcher implements RequestSink {
   /**
    * The maximum time that a request waits for the metadata to be loaded. A node that can reach a
    * majority of the quorum loads it within tens of milliseconds; otherwise the client should try
-   * another node. Produce requests do not wait, because they could be reordered, and a node that
-   * has not loaded the metadata does not lead any partition.
+   * another node. Produce requests do not wait, because a node that has not loaded the metadata
+   * does not lead any partition.
    */
   private static final int MAX_WAIT_MS = 3_000;
 
@@ -123,8 +123,13 @@ public final class Dispatcher implements RequestSink {
         responder.closeConnection("the handler for " + api + " failed: " + ErrorText.of(e));
       }
       context.allowance().countTime();
+      if (waitedMs > 0) {
+        request.signals().setBacklogged(false);
+      }
     } else if (waitedMs < MAX_WAIT_MS
         && !(request instanceof Request it && it.api() == ApiKeys.PRODUCE)) {
+      // Otherwise a later offset commit could overtake this one.
+      request.signals().setBacklogged(true);
       ((Loop) request.loop())
           .schedule(
               CHECK_INTERVAL_MS,

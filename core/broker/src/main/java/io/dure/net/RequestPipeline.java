@@ -17,8 +17,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * The in-flight requests of a client connection. Sends responses in request order, regardless of
- * the order in which handlers complete them. Only produce requests are processed concurrently.
- * Confined to the connection's event loop.
+ * the order in which handlers complete them. Only consecutive produce requests, or consecutive
+ * offset commits, are processed concurrently. Confined to the connection's event loop.
  */
 final class RequestPipeline {
   private final InetSocketAddress remote;
@@ -98,15 +98,19 @@ final class RequestPipeline {
 
   /**
    * Returns whether the request in {@code frame} may start now, that is, if nothing is in flight or
-   * if both it and the in-flight requests are produce requests. Clients rely on a response being at
+   * if it continues a series of produce requests or offset commits, whose handlers append in order,
+   * so that they share flushes. Other requests wait, because clients rely on a response being at
    * least as recent as the preceding responses. If ListOffsets overtook a waiting fetch, the client
    * could receive an end offset below that of the records it then reads.
    */
   boolean mayStart(ByteBuffer frame) {
-    return inFlight.isEmpty()
-        || (inFlight.peekLast().apiKey() == ApiKeys.PRODUCE.id
-            && frame.remaining() >= Short.BYTES
-            && frame.getShort(frame.position()) == ApiKeys.PRODUCE.id);
+    if (inFlight.isEmpty()) {
+      return true;
+    }
+    short running = inFlight.getLast().apiKey();
+    return (running == ApiKeys.PRODUCE.id || running == ApiKeys.OFFSET_COMMIT.id)
+        && frame.remaining() >= Short.BYTES
+        && frame.getShort(frame.position()) == running;
   }
 
   /**

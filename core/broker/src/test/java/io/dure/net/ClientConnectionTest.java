@@ -25,6 +25,8 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -90,6 +92,25 @@ class ClientConnectionTest {
       }
 
       for (int i = 0; i < 20; i++) {
+        assertThat(client.receive().getInt()).isEqualTo(i);
+      }
+    }
+  }
+
+  @Test
+  void offsetCommitsStartInOrderWithoutWaitingForEachOther() throws Exception {
+    try (var client = new RawClient(server.port())) {
+      for (int i = 0; i < 20; i++) {
+        client.send(ApiKeys.OFFSET_COMMIT, 8, i, new OffsetCommitRequestData().setGroupId("g" + i));
+      }
+      await().atMost(Duration.ofSeconds(5)).until(() -> handlers.waiting.size() == 20);
+
+      List<ToyHandlers.PendingRequest> taken = new ArrayList<>(handlers.waiting);
+      taken.reversed().forEach(it -> it.responder().respond(new OffsetCommitResponseData()));
+
+      for (int i = 0; i < 20; i++) {
+        assertThat(((OffsetCommitRequestData) taken.get(i).request().body()).groupId())
+            .isEqualTo("g" + i);
         assertThat(client.receive().getInt()).isEqualTo(i);
       }
     }

@@ -27,8 +27,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * A request sink that responds to metadata requests immediately, and to a Fetch when another
- * request is queued behind it. Produce, FindCoordinator and Heartbeat requests wait until the test
- * responds to them.
+ * request is queued behind it. Other requests wait until the test responds to them.
  */
 final class ToyHandlers implements RequestSink {
   private final int port;
@@ -57,6 +56,7 @@ final class ToyHandlers implements RequestSink {
         ApiKeys.DESCRIBE_CLUSTER,
         ApiKeys.PRODUCE,
         ApiKeys.FETCH,
+        ApiKeys.OFFSET_COMMIT,
         ApiKeys.FIND_COORDINATOR,
         ApiKeys.HEARTBEAT);
   }

@@ -52,8 +52,8 @@ public interface ConnectionSignals {
   long pause(long ms);
 
   /**
-   * Sets whether the started requests are waiting for so much work that the connection must not
-   * start further ones, which would only hold memory. Ending this state may start them at once.
+   * Sets whether the started requests are delayed, so that the connection must not start further
+   * ones, which would hold memory or overtake them. Ending this state may start them at once.
    */
   default void setBacklogged(boolean backlogged) {}
 
