@@ -9,12 +9,16 @@ import java.util.OptionalLong;
  * #nextOffset} and passes its bounds to {@link #take}, until it has enough bytes. It then calls
  * {@link SharePartition#acquire}, before any other method of the share-partition.
  *
- * <p>A worker that crashes on one record fails all records that it holds. Records that have used
- * half of their deliveries, and whose last one ended without a response, are therefore delivered
- * apart from others, in halves, and finally alone.
+ * <p>A worker that fails on one record often fails all records that it holds, by crashing or by
+ * releasing its poll. Records that have used half of their deliveries are therefore delivered apart
+ * from others, in halves, and finally alone.
  */
 public final class Selection {
-  private static final int MAX_FAILURES_TOGETHER = 5;
+  /**
+   * With a high delivery limit, crashes make a record suspect sooner than releases, which may be
+   * due to the outage of a service.
+   */
+  private static final int MAX_CRASHES_TOGETHER = 5;
 
   final List<PendingRecord> records = new ArrayList<>();
 
@@ -104,15 +108,21 @@ public final class Selection {
   }
 
   private boolean admits(PendingRecord record) {
-    boolean isSuspect =
-        record.is(PendingRecord.Flag.UNANSWERED)
-            && record.failures() >= Math.clamp((deliveryLimit + 1) / 2, 2, MAX_FAILURES_TOGETHER);
+    int mostTogether =
+        record.is(PendingRecord.Flag.UNANSWERED) ? MAX_CRASHES_TOGETHER : Integer.MAX_VALUE;
+    int halvings = 1 + record.failures() - Math.clamp((deliveryLimit + 1) / 2, 2, mostTogether);
+    boolean isSuspect = halvings > 0;
     boolean isLastDelivery = isSuspect && record.failures() >= deliveryLimit - 1;
     if (records.isEmpty()) {
       if (isSuspect) {
         isIsolating = true;
         completesBatch = false;
-        maxRecords = isLastDelivery ? 1 : Math.clamp(record.lastDeliverySize() / 2, 1, maxRecords);
+        // The size is not stored or shelved.
+        int half =
+            record.lastDeliverySize() > 0
+                ? record.lastDeliverySize() / 2
+                : maxRecords >> Math.min(halvings, Integer.SIZE - 1);
+        maxRecords = isLastDelivery ? 1 : Math.clamp(half, 1, maxRecords);
       }
       return true;
     }

@@ -116,16 +116,35 @@ class SharePartitionTest {
   }
 
   @Test
-  void releasedRecordsAreNotIsolatedAndCrashedOnesAreAfterAFailover() {
-    QueueFixture queue = unordered("-".repeat(16));
-    for (int i = 0; i < 3; i++) {
+  void workerThatReleasesWholePollsFailsOnlyTheBadRecord() {
+    for (int limit : List.of(3, 4, 5, 10, 25)) {
+      for (long bad : List.of(0L, 77L, 199L)) {
+        var queue = new QueueFixture(settings(limit, 2_000, 0, false, false));
+        queue.produce("-".repeat(200));
+
+        List<Long> poll;
+        while (!(poll = queue.acquire("a", 500)).isEmpty()) {
+          queue.acknowledge("a", poll.contains(bad) ? RELEASE : ACCEPT, poll);
+        }
+
+        assertThat(queue.core.summary().failed()).as("limit %d, record %d", limit, bad).isOne();
+        assertThat(queue.core.pendingRecords()).isZero();
+      }
+    }
+  }
+
+  @Test
+  void highLimitIsolatesCrashesSoonerThanReleasesAlsoAfterAFailover() {
+    var queue = new QueueFixture(settings(100, 2_000, 0, false, false));
+    queue.produce("-".repeat(16));
+    for (int i = 0; i < 5; i++) {
       queue.acknowledge("a", RELEASE, queue.acquire("a", 16));
     }
     queue.failOver();
     assertThat(queue.acquire("a", 16)).hasSize(16);
     queue.core.release("a");
     queue.failOver();
-    assertThat(queue.acquire("a", 16)).hasSize(1);
+    assertThat(queue.acquire("a", 16)).hasSize(4);
   }
 
   @Test
