@@ -2,7 +2,6 @@ package io.dure.group;
 
 import io.dure.group.consumer.ConsumerGroup;
 import io.dure.group.consumer.ConsumerMember;
-import io.dure.group.consumer.ConsumerMembership;
 import io.dure.group.consumer.GroupEnvironment;
 import io.dure.group.consumer.HeartbeatResponse;
 import io.dure.group.consumer.Heartbeats;
@@ -94,18 +93,6 @@ final class ConsumerGroups {
       return Optional.empty();
     }
     return conversion.upgrade(group, environment, decision);
-  }
-
-  void connectionLost(
-      long ticket, GroupCommand.ConnectionLost hint, GroupDecisionBuilder decision) {
-    table
-        .find(hint.groupId())
-        .flatMap(Group::consumer)
-        .ifPresent(group ->
-            new ConsumerMembership(
-                    group, groupClusterView.environment(hint.groupId()), decision.journal())
-                .connectionLost(hint.memberId(), hint.lastHeartbeatId()));
-    decision.reply(ticket, new GroupResponse.Noted());
   }
 
   void describe(

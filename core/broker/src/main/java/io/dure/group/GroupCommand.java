@@ -170,11 +170,12 @@ public sealed interface GroupCommand<A extends GroupResponse> extends Coordinato
   }
 
   /**
-   * Reports that the connection on which a member sent its heartbeats was closed, so its process
-   * may have died. This is only a hint, because live clients also lose connections.
+   * Reports that the connection on which a member of a streams group sent its heartbeats was
+   * closed, so its process may have died. This is only a hint, because live clients also lose
+   * connections.
    *
-   * @param lastHeartbeatId the {@link HeartbeatRequest#freshId} or {@link
-   *     StreamsHeartbeat#connection} of the last heartbeat on that connection
+   * @param lastHeartbeatId the {@link StreamsHeartbeat#connection} of the last heartbeat on that
+   *     connection
    */
   record ConnectionLost(String groupId, String memberId, String lastHeartbeatId)
       implements GroupCommand<GroupResponse.Noted> {}

@@ -137,6 +137,7 @@ public final class GroupShard {
     if (isDeletion(command)) {
       onTime(decision);
     }
+    streams.vacateFor(command, decision);
     shares
         .intercept(command, decision)
         .ifPresentOrElse(
@@ -156,7 +157,7 @@ public final class GroupShard {
           decision.reply(ticket, new GroupResponse.StreamsDescribed(streams.describe(c)));
       case GroupCommand.ConnectionLost c -> {
         streams.connectionLost(c, decision);
-        consumers.connectionLost(ticket, c, decision);
+        decision.reply(ticket, new GroupResponse.Noted());
       }
       case GroupCommand.ConsumerDescribe c -> consumers.describe(ticket, c, decision);
       case GroupCommand.Join c -> joinGroupRules.join(ticket, c, decision);

@@ -145,6 +145,21 @@ final class StreamsGroups {
                 .connectionLost(hint.memberId(), hint.lastHeartbeatId()));
   }
 
+  /** Removes the members of a stopped application if the command is a reset or a deletion. */
+  void vacateFor(GroupCommand<?> command, GroupDecisionBuilder decision) {
+    Optional<StreamsGroup> affected =
+        switch (command) {
+          case GroupCommand.DeleteGroup c -> find(c.groupId());
+          case GroupCommand.DeleteOffsets c -> find(c.groupId());
+          case GroupCommand.CommitOffsets c when c.generation() < 0 -> find(c.groupId());
+          default -> Optional.empty();
+        };
+    affected.ifPresent(group -> {
+      new TargetTasks(group, context(group.id(), decision)).vacate();
+      table.recountMembers(group.id());
+    });
+  }
+
   void onTime(StreamsGroup group, GroupDecisionBuilder decision) {
     new TargetTasks(group, context(group.id(), decision)).onTime();
   }

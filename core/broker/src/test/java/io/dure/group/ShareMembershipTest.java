@@ -125,21 +125,31 @@ class ShareMembershipTest {
   }
 
   @Test
-  void closedConnectionShortensTheSessionUnlessTheMemberHasReconnected() {
-    for (String id : List.of("dead", "early", "late")) {
+  void disconnectedMembersStayUntilAResetFindsAllOfThemAbsent() {
+    var reset = new ShareCommand.AlterOffsets(GROUP, Map.of());
+    for (String id : List.of("a", "b")) {
       shard.heartbeat(id, 0, "foo");
-      var hint = new ShareCommand.ConnectionLost(GROUP, id, shard.connectionId);
-      if (id.equals("early")) {
-        shard.heartbeat(id, 3);
-      }
-      shard.call(hint);
+      shard.call(new ShareCommand.ConnectionLost(GROUP, id, shard.connectionId));
     }
+    shard.advanceTime(30_000);
+    shard.heartbeat("b", 3);
+    shard.call(new ShareCommand.ConnectionLost(GROUP, "b", shard.connectionId));
     shard.advanceTime(9_999);
-    assertThat(shard.memberIds()).hasSize(3);
-    shard.heartbeat("late", 4);
-
+    assertThat(errorOf(shard.call(reset))).isEqualTo(WireError.NON_EMPTY_GROUP);
     shard.advanceTime(1);
-    assertThat(shard.memberIds()).containsExactly("early", "late");
+    assertThat(shard.memberIds()).containsExactly("a", "b");
+
+    assertThat(errorOf(shard.call(reset))).isEqualTo(WireError.NONE);
+    assertThat(shard.memberIds()).isEmpty();
+  }
+
+  @Test
+  void absentMemberDoesNotPreventDeletion() {
+    shard.heartbeat("a", 0, "foo");
+    shard.call(new ShareCommand.ConnectionLost(GROUP, "a", shard.connectionId));
+    shard.advanceTime(10_000);
+
+    assertThat(shard.call(new GroupCommand.DeleteGroup(GROUP)).error()).isEqualTo(WireError.NONE);
   }
 
   @Test

@@ -83,34 +83,21 @@ class StreamsGroupTest {
   }
 
   @Test
-  void standbysOfKilledProcessBecomeActiveSoonAfterItsConnectionIsLost() {
+  void standbysOfKilledProcessBecomeActiveWhenItsSessionEnds() {
     shard.configure("num.standby.replicas", 1);
     StreamThread a = shard.start("a");
     StreamThread b = shard.start("b");
     assertThat(b.tasks.partitionsOf(STANDBY)).isEqualTo(a.active()).hasSize(2);
 
-    shard.call(new GroupCommand.ConnectionLost(GROUP, "a", "connection-a"));
-    shard.advanceTime(6_000);
+    a.disconnect();
+    shard.skipTime(40_000);
+    b.beat();
+    assertThat(b.active()).hasSize(2);
+    shard.skipTime(5_000);
     b.beat();
 
     assertThat(b.active()).hasSize(4);
     assertThat(b.tasks.keys()).containsExactly(ACTIVE);
-  }
-
-  @Test
-  void lastMemberIsRemovedSoonAfterItsConnectionIsLostUnlessItReconnects() {
-    StreamThread a = shard.start("a");
-    a.disconnect();
-    shard.advanceTime(5_950);
-    a.beat();
-    shard.advanceTime(30_000);
-    a.beat();
-    assertThat(a.active()).hasSize(4);
-
-    a.disconnect();
-    shard.advanceTime(6_000);
-
-    assertThat(shard.listed()).containsExactly("streams Empty");
   }
 
   @Test

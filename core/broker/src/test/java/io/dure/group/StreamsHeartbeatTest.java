@@ -129,17 +129,16 @@ class StreamsHeartbeatTest {
   @Test
   void timeToReconnectStartsAfterLongerInterval() {
     StreamThread a = shard.start("a");
-    shard.start("b");
     deleteTopic("t");
     int intervalMs = a.beat().heartbeatIntervalMs();
-    shard.createTopics(4, List.of("t"));
+    var delete = new GroupCommand.DeleteGroup(StreamsShard.GROUP);
 
-    shard.call(new GroupCommand.ConnectionLost(StreamsShard.GROUP, "a", "connection-a"));
+    a.disconnect();
 
     shard.advanceTime(intervalMs + 4_950);
-    assertThat(shard.described().members()).hasSize(2);
+    assertThat(shard.call(delete).error()).isEqualTo(WireError.NON_EMPTY_GROUP);
     shard.advanceTime(50);
-    assertThat(shard.described().members()).hasSize(1);
+    assertThat(shard.call(delete).error()).isEqualTo(WireError.NONE);
   }
 
   @Test

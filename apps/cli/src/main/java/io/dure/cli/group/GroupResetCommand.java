@@ -86,7 +86,9 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
       int members = existing.map(found -> found.members().size()).orElse(0);
       // An active group may drop the offsets of a topic to which it does not subscribe.
       boolean isBlocked = members > 0 && !target.delete;
-      if (isBlocked && !options.dryRun) {
+      // Only the coordinator knows whether the members of a streams group are still connected.
+      boolean isStreams = existing.flatMap(DescribedGroup::streams).isPresent();
+      if (isBlocked && !isStreams && !options.dryRun) {
         throw new CommandException("offsets were not reset: " + GroupOffsets.activeMembers(group));
       }
       var history =
@@ -108,10 +110,10 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
         }
         reset(offsets, plan, members);
       }
-      if (existing.flatMap(DescribedGroup::streams).isPresent()) {
+      if (isStreams) {
         warn("a reset does not change the state stores of a streams application");
       }
-      if (isBlocked) {
+      if (isBlocked && options.dryRun) {
         warn("the reset would be rejected: " + GroupOffsets.activeMembers(group));
       }
       return 0;

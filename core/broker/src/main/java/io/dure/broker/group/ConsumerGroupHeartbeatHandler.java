@@ -67,9 +67,6 @@ public final class ConsumerGroupHeartbeatHandler
                   coordinatorReply,
                   GroupResponse.ConsumerHeartbeatAccepted::response,
                   error -> HeartbeatResponse.rejected(error, ""));
-          if (response.error() == WireError.NONE && response.memberEpoch() >= 0) {
-            notifyOnDisconnect(heartbeatRequest, response.memberId(), context);
-          }
           reply.send(response(response));
         });
   }
@@ -87,22 +84,6 @@ public final class ConsumerGroupHeartbeatHandler
             || topics.stream()
                 .allMatch(topic -> access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic));
     return visible ? WireError.NONE : WireError.TOPIC_AUTHORIZATION_FAILED;
-  }
-
-  /**
-   * Notifies the coordinator when the connection of the latest heartbeat closes, since the member
-   * may have failed.
-   */
-  private void notifyOnDisconnect(
-      HeartbeatRequest heartbeatRequest, String memberId, RequestContext context) {
-    var hint =
-        new GroupCommand.ConnectionLost(
-            heartbeatRequest.groupId(), memberId, heartbeatRequest.freshId());
-    context
-        .signals()
-        .whenClosed(
-            heartbeatRequest.groupId() + "/" + memberId,
-            () -> groups.submit(heartbeatRequest.groupId(), hint, context.loop(), _ -> {}));
   }
 
   private HeartbeatRequest toHeartbeat(

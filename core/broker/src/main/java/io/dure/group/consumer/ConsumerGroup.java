@@ -32,7 +32,7 @@ public final class ConsumerGroup extends Roster<TopicId, ConsumerMember> {
   private long createdMs = -1;
 
   public ConsumerGroup(String id) {
-    super(id, /* needsSuccessor= */ true);
+    super(id);
   }
 
   @Override

@@ -148,7 +148,6 @@ public final class Heartbeats {
         membership.advance(
             current,
             heartbeatRequest.memberEpoch(),
-            heartbeatRequest.freshId(),
             heartbeatRequest.owned(),
             () -> environment.topics().deleted(current.memberAssignment().assigned()));
     if (rejection.isPresent()) {

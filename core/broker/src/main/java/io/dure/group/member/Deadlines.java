@@ -9,7 +9,7 @@ import java.util.Optional;
  * reconciliation step.
  */
 final class Deadlines {
-  private final Sessions<String> sessions;
+  private final Sessions<String> sessions = new Sessions<>();
   private final Map<String, Step> steps = new HashMap<>();
 
   /**
@@ -20,10 +20,6 @@ final class Deadlines {
     boolean isSame(Participant<?> member) {
       return epoch == member.epoch() && stage == member.memberAssignment().stage();
     }
-  }
-
-  Deadlines(boolean needsSuccessor) {
-    this.sessions = new Sessions<>(needsSuccessor);
   }
 
   Sessions<String> sessions() {

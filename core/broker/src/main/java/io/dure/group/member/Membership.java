@@ -197,13 +197,11 @@ public abstract class Membership<K extends Comparable<K>, M extends Participant<
    * Completes an accepted heartbeat: reconciles the member and renews its session. Returns the
    * rejection if the member must repeat the heartbeat with its owned partitions.
    *
-   * @param connection the name by which the loss of the heartbeat's connection will be reported
    * @param unreportable returns the assigned partitions that the member will never acknowledge
    */
   public Optional<MemberRejection> advance(
       M current,
       int claimedEpoch,
-      String connection,
       Optional<PartitionSet<K>> owned,
       Supplier<PartitionSet<K>> unreportable) {
     // A joining member has given up all partitions, even unacknowledged ones.
@@ -226,8 +224,6 @@ public abstract class Membership<K extends Comparable<K>, M extends Participant<
               "The coordinator has changed and needs the member's owned partitions. Send a full"
                   + " heartbeat request."));
     }
-    // Only a successful heartbeat ties the member to its connection.
-    group.deadlines().sessions().recordConnection(member.id(), connection);
     return Optional.empty();
   }
 
@@ -270,7 +266,7 @@ public abstract class Membership<K extends Comparable<K>, M extends Participant<
 
   public void renewSession(M member) {
     int sessionMs = member.classicSessionMs().orElse(settings.sessionMs());
-    group.deadlines().sessions().expect(member.id(), nowMs, nowMs + sessionMs);
+    group.sessions().expect(member.id(), nowMs + sessionMs);
     scheduleDeadlines();
   }
 
@@ -289,21 +285,6 @@ public abstract class Membership<K extends Comparable<K>, M extends Participant<
   }
 
   /**
-   * Shortens the session of a member whose connection was closed. If its process died, the other
-   * members need not wait for the full session timeout; if it only lost the connection, its next
-   * heartbeat arrives on a new one. A static member may be restarting, so its session is unchanged.
-   */
-  public void connectionLost(String memberId, String connection) {
-    boolean isDynamic =
-        group.member(memberId).filter(m -> !m.isClassic() && m.instanceId().isEmpty()).isPresent();
-    if (isDynamic
-        && group.deadlines().sessions().suspect(memberId, connection, nowMs, settledIntervalMs())) {
-      scheduleDeadlines();
-    }
-    group.deadlines().sessions().disconnect(memberId, connection);
-  }
-
-  /**
    * Returns the interval to the member's next heartbeat. It is short for a member that waits for
    * partitions, and for all members for a while after the group changed: they will have to revoke
    * partitions for members that join next. It is long in a stable group.
@@ -312,19 +293,9 @@ public abstract class Membership<K extends Comparable<K>, M extends Participant<
     boolean waits =
         member.memberAssignment().stage() == Stage.UNRELEASED
             || group.epoch() > group.targetEpoch()
-            || nowMs < group.unstableUntilMs()
-            || group.deadlines().sessions().hasSuspects();
-    return waits ? Math.max(settings.settlingHeartbeatMs(), minIntervalMs()) : settledIntervalMs();
-  }
-
-  /** Returns an interval of at least {@code minMs}, and allows for it if the connection is lost. */
-  public int grantInterval(M member, int minMs) {
-    group.deadlines().sessions().recordMinInterval(member.id(), minMs);
-    return Math.max(intervalMs(member), minMs);
-  }
-
-  private int settledIntervalMs() {
-    return Math.max(settings.heartbeatMs(), minIntervalMs());
+            || nowMs < group.unstableUntilMs();
+    return Math.max(
+        waits ? settings.settlingHeartbeatMs() : settings.heartbeatMs(), minIntervalMs());
   }
 
   private int minIntervalMs() {

@@ -28,7 +28,7 @@ public abstract class Roster<K extends Comparable<K>, M extends Participant<K>> 
   private final Map<String, M> members = new TreeMap<>();
   private final Map<String, String> staticIds = new HashMap<>();
   private final Map<String, PartitionSet<K>> target = new TreeMap<>();
-  private final Deadlines deadlines;
+  private final Deadlines deadlines = new Deadlines();
   private final ReportedOwnership<K> reportedOwnership = new ReportedOwnership<>();
   private long targetBytes;
   private long heldBytes;
@@ -37,14 +37,8 @@ public abstract class Roster<K extends Comparable<K>, M extends Participant<K>> 
   private long nextAssignmentMs;
   private long unstableUntilMs = Long.MIN_VALUE;
 
-  /**
-   * Creates a group without members.
-   *
-   * @param needsSuccessor see {@link Sessions#Sessions}
-   */
-  protected Roster(String id, boolean needsSuccessor) {
+  protected Roster(String id) {
     this.id = id;
-    this.deadlines = new Deadlines(needsSuccessor);
   }
 
   /** Returns Kafka's name for the group type and the protocol type. */
@@ -126,11 +120,8 @@ public abstract class Roster<K extends Comparable<K>, M extends Participant<K>> 
     return members.values().stream().filter(m -> deadlines.isOverdue(m.id(), nowMs)).toList();
   }
 
-  /**
-   * Returns whether this coordinator has accepted a heartbeat on a connection that is still open.
-   */
-  public boolean isConnected(M member) {
-    return deadlines.sessions().isConnected(member.id());
+  public Sessions<String> sessions() {
+    return deadlines.sessions();
   }
 
   public Optional<M> member(String memberId) {

@@ -58,7 +58,7 @@ public final class ShareGroups {
           case ShareCommand.ListStarts _ -> offsets.listStarts(context.image());
           case ShareCommand.ListAllSummaries _ -> offsets.listAll(context.image());
           case ShareCommand.AlterOffsets c -> {
-            membership.removeExpired(context);
+            membership.vacate(c.groupId(), context);
             yield offsets.alter(c, context);
           }
           case ShareCommand.RestoreOffsets c -> offsets.restore(c, context);
@@ -68,7 +68,7 @@ public final class ShareGroups {
           }
           case ShareCommand.DeleteCopies c -> copies.delete(c.copy(), context);
           case ShareCommand.DeleteOffsets c -> {
-            membership.removeExpired(context);
+            membership.vacate(c.groupId(), context);
             yield offsets.delete(c, context);
           }
         };
@@ -106,6 +106,7 @@ public final class ShareGroups {
 
   /** Deletes an empty group and its state. Returns the error, or NONE. */
   public WireError delete(String groupId, ShareContext context) {
+    membership.vacate(groupId, context);
     return offsets.deleteGroup(groupId, context);
   }
 

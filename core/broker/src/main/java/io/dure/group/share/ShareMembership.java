@@ -22,7 +22,7 @@ final class ShareMembership {
   private final ShareTable table;
   private final ShareDefaults defaults;
   private final int maxSubscriptionBytes;
-  private final Sessions<MemberKey> sessions = new Sessions<>(false);
+  private final Sessions<MemberKey> sessions = new Sessions<>();
 
   /** No session ends earlier than this. */
   private long nextCheckMs = Long.MAX_VALUE;
@@ -115,7 +115,10 @@ final class ShareMembership {
     ShareSettings settings = defaults.forGroup(context.image(), groupId);
     var key = new MemberKey(groupId, member.id());
     expect(key, settings, context);
-    sessions.recordConnection(key, Long.toString(request.connectionId()));
+    sessions.recordConnection(
+        key,
+        Long.toString(request.connectionId()),
+        context.nowMs() + settings.heartbeatIntervalMs());
     // A client repeats its subscription or its previous epoch if it has missed a response.
     boolean isUnchanged =
         request.topics().isEmpty()
@@ -163,7 +166,7 @@ final class ShareMembership {
   }
 
   private void expect(MemberKey member, ShareSettings settings, ShareContext context) {
-    sessions.expect(member, context.nowMs(), context.nowMs() + settings.sessionTimeoutMs());
+    sessions.expect(member, context.nowMs() + settings.sessionTimeoutMs());
     nextCheckMs = Math.min(nextCheckMs, sessions.endOf(member));
   }
 
@@ -177,10 +180,21 @@ final class ShareMembership {
 
   ShareResponse.Noted connectionLost(ShareCommand.ConnectionLost hint, ShareContext context) {
     var member = new MemberKey(hint.groupId(), hint.memberId());
-    int intervalMs = defaults.forGroup(context.image(), hint.groupId()).heartbeatIntervalMs();
-    sessions.suspect(member, Long.toString(hint.connectionId()), context.nowMs(), intervalMs);
-    nextCheckMs = Math.min(nextCheckMs, sessions.endOf(member));
+    sessions.disconnect(member, Long.toString(hint.connectionId()), context.nowMs());
     return new ShareResponse.Noted();
+  }
+
+  /** Removes expired members, and the others if all are absent, before a reset or a deletion. */
+  void vacate(String groupId, ShareContext context) {
+    removeExpired(context);
+    List<MemberKey> members =
+        table.find(groupId).stream()
+            .flatMap(it -> it.members().stream())
+            .map(it -> new MemberKey(groupId, it.id()))
+            .toList();
+    if (members.stream().allMatch(it -> sessions.isAbsent(it, context.nowMs()))) {
+      members.forEach(it -> remove(it, context));
+    }
   }
 
   /** Gives every member a full session on a new coordinator. */

@@ -52,7 +52,12 @@ public final class StreamsGroup extends Roster<TaskKey, StreamsMember> {
   private Optional<String> delayReason = Optional.empty();
 
   public StreamsGroup(String id) {
-    super(id, /* needsSuccessor= */ false);
+    super(id);
+  }
+
+  /** Returns whether a member has stayed disconnected. A static member may be restarting. */
+  boolean isAbsent(StreamsMember member, long nowMs) {
+    return member.instanceId().isEmpty() && sessions().isAbsent(member.id(), nowMs);
   }
 
   @Override

@@ -147,7 +147,7 @@ public final class StreamsHeartbeats {
     }
     StreamsMember before = group.member(request.memberId()).orElseThrow();
     return membership
-        .advance(before, request.memberEpoch(), request.connection(), owned, PartitionSet::none)
+        .advance(before, request.memberEpoch(), owned, PartitionSet::none)
         .<StreamsResponse.Heartbeat>map(Rejected::of)
         .orElseGet(() -> accepted(before.memberAssignment().assigned(), owned));
   }
@@ -267,9 +267,13 @@ public final class StreamsHeartbeats {
     boolean lacksSource =
         layout.problem().filter(it -> it.code() == Status.Code.MISSING_SOURCE_TOPICS).isPresent();
     int patientMs = Math.min(MISSING_SOURCE_INTERVAL_MS, context.settings().sessionMs() / 3);
+    int intervalMs = Math.max(membership.intervalMs(member), lacksSource ? patientMs : 0);
+    group
+        .sessions()
+        .recordConnection(member.id(), request.connection(), context.nowMs() + intervalMs);
     return new StreamsResponse.Accepted(
         member.epoch(),
-        membership.grantInterval(member, lacksSource ? patientMs : 0),
+        intervalMs,
         context.settings(),
         statuses(member),
         knowsTasks ? Optional.empty() : Optional.of(assigned),

@@ -97,6 +97,21 @@ public final class StreamsMembership extends Membership<TaskKey, StreamsMember> 
         .forEach(it -> storeDetails(it.id(), it.details().withShutdown(Optional.of(request))));
   }
 
+  /**
+   * Notes a closed connection. A member that must shut down does not leave by itself and needs no
+   * tasks, so a restarted instance does not wait for its session.
+   */
+  public void connectionLost(String memberId, String connection) {
+    group.sessions().disconnect(memberId, connection, context.nowMs());
+    if (group
+        .member(memberId)
+        .filter(it -> it.instanceId().isEmpty() && it.details().shutdown().isPresent())
+        .isPresent()) {
+      group.sessions().endWhenAbsent(memberId);
+      scheduleDeadlines();
+    }
+  }
+
   @Override
   protected void storeSuccessor(String memberId, StreamsMember former) {
     storeDetails(memberId, former.detailsFor(memberId));

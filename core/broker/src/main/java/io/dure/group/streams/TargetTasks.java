@@ -61,6 +61,14 @@ public final class TargetTasks {
     assignIfDue();
   }
 
+  /** Removes the members if all of them are absent. */
+  public void vacate() {
+    if (!group.isEmpty()
+        && group.members().stream().allMatch(it -> group.isAbsent(it, context.nowMs()))) {
+      remove(List.copyOf(group.members()));
+    }
+  }
+
   /** Removes the members that have missed a deadline, and computes a deferred assignment. */
   public void onTime() {
     List<StreamsMember> overdue = group.overdue(context.nowMs());

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * Handles a join whose topology differs from the group's. All members run the same topology, so it
- * is replaced only if no member can still be running.
+ * is replaced only if all of them have left or are absent.
  */
 public final class TopologyChange {
   private final StreamsGroup group;
@@ -31,19 +31,20 @@ public final class TopologyChange {
 
   /**
    * Returns why the topology cannot be replaced now. A member without a connection may have been
-   * killed, or may be about to reconnect. The client then retries until that is known.
+   * killed, or may be about to reconnect. The client then retries until that member returns or is
+   * absent.
    */
   public Optional<Rejected> rejection() {
     List<StreamsMember> remaining =
         group.members().stream().filter(it -> !it.memberAssignment().hasLeftTemporarily()).toList();
-    if (remaining.isEmpty()) {
+    if (remaining.stream().allMatch(it -> group.isAbsent(it, context.nowMs()))) {
       return Optional.empty();
     }
     String difference =
         "The topology differs from that of the group's members: "
             + TopologyDifference.first(group.topology(), topology);
     return Optional.of(
-        remaining.stream().anyMatch(group::isConnected)
+        remaining.stream().anyMatch(it -> group.sessions().isConnected(it.id()))
             ? new Rejected(
                 WireError.INVALID_REQUEST,
                 difference
@@ -54,7 +55,7 @@ public final class TopologyChange {
                     + ". The members are disconnected, and the topology is replaced unless one of them returns."));
   }
 
-  /** Removes the static members that have left, and stores the topology. The offsets remain. */
+  /** Removes the former members, and stores the topology. The offsets remain. */
   public void apply() {
     if (!group.isEmpty()) {
       new TargetTasks(group, context).remove(List.copyOf(group.members()));

@@ -14,6 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Runs 100 members of a KIP-848 group on 300 partitions in ten processes. One member is killed and
@@ -25,6 +28,7 @@ public final class LargeGroupScenario implements Scenario {
   private static final int MEMBERS_PER_PROCESS = 11;
   private static final int MEMBERS = PROCESSES * MEMBERS_PER_PROCESS + 1;
   private static final Duration TIMEOUT = Duration.ofSeconds(300);
+  private static final long SESSION_MS = 10_000;
   private static final long MAX_REBALANCE_MS = 3_000;
   private static final long MAX_PAUSE_MS = 2_000;
 
@@ -60,6 +64,16 @@ public final class LargeGroupScenario implements Scenario {
     void all() throws Exception {
       try (Admin admin = Clients.admin(brokers.bootstrap())) {
         Clients.create(admin, PARTITIONS, Readers.TOPIC);
+        var session =
+            new AlterConfigOp(
+                new ConfigEntry("consumer.session.timeout.ms", "" + SESSION_MS),
+                AlterConfigOp.OpType.SET);
+        admin
+            .incrementalAlterConfigs(
+                Map.of(
+                    new ConfigResource(ConfigResource.Type.GROUP, Readers.GROUP), List.of(session)))
+            .all()
+            .get();
       }
       context.register(new Ticker(brokers.bootstrap(), PARTITIONS));
       String last = "m" + (MEMBERS - 1);
@@ -79,7 +93,8 @@ public final class LargeGroupScenario implements Scenario {
       checks.progress("kill -9 of %s", last);
       single.kill();
       ownership.markDead(last);
-      long diedMs = awaitBalanced(MEMBERS - 1, killedNs, "a member is killed", MAX_REBALANCE_MS);
+      long diedMs =
+          awaitBalanced(MEMBERS - 1, killedNs, "a member is killed", SESSION_MS + MAX_REBALANCE_MS);
       checkSticky(before, last);
       long gapAtDeathMs = checkPauses("while a member was killed");
 

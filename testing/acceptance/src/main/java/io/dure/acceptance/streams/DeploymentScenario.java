@@ -96,11 +96,7 @@ public final class DeploymentScenario implements Scenario {
       deploy(single, Release.LONGER_GRACE, ORDERS, "right after close() without leaving");
 
       single.kill();
-      long tookMs =
-          Await.until(
-              "the group is empty", Application.TIMEOUT, () -> describe().members().isEmpty());
-      checks.check(tookMs < 30_000, "the killed last member is removed early", tookMs + " ms");
-      deploy(fixed, Release.FIRST, ORDERS, "in the empty group");
+      deploy(fixed, Release.FIRST, ORDERS, "with static members after the last one was killed");
       checks.summary("3 shutdowns with one restart of each instance; 3 new topologies");
     }
 

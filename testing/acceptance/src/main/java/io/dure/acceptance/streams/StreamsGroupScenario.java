@@ -88,7 +88,7 @@ public record StreamsGroupScenario(int brokerCount) implements Scenario {
 
     void all() throws Exception {
       configureGroup("streams.num.standby.replicas", "1");
-      // The members of an instance that is killed with the coordinator stay for this long.
+      // The members of a killed instance stay for this long.
       configureGroup("streams.session.timeout.ms", "15000");
       start("first", "a");
       start("second", "b");

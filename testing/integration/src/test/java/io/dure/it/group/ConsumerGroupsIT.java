@@ -21,6 +21,8 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -38,6 +40,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -419,11 +422,16 @@ class ConsumerGroupsIT {
     printRebalanceTime("one member joined", startNs);
   }
 
-  /**
-   * The session timeout is 45 s, but the member is removed sooner because its connection is closed.
-   */
   @Test
-  void partitionsOfKilledConsumerAreReassignedBeforeSessionTimeout() throws Exception {
+  void partitionsOfKilledConsumerAreReassignedAfterTheGroupsSessionTimeout() throws Exception {
+    var session =
+        new AlterConfigOp(
+            new ConfigEntry("consumer.session.timeout.ms", "6000"), AlterConfigOp.OpType.SET);
+    admin
+        .incrementalAlterConfigs(
+            Map.of(new ConfigResource(ConfigResource.Type.GROUP, "dies"), List.of(session)))
+        .all()
+        .get();
     create("dying", 6);
     join("a", config("dies"), "dying");
     join("b", config("dies"), "dying");

@@ -45,8 +45,6 @@ final class ConsumerProtocolMember implements GroupMember {
   private int epoch;
   private int incarnations;
   private boolean joined;
-  private String lastHeartbeat = "";
-  private String previousHeartbeat = "";
   private PartitionSet<TopicId> owned = PartitionSet.none();
 
   private boolean sendAllFields = true;
@@ -191,22 +189,6 @@ final class ConsumerProtocolMember implements GroupMember {
 
   // ---- connections
 
-  /** Reports the connection of the last heartbeat as lost, after the process has died. */
-  @Override
-  public Optional<GroupCommand.ConnectionLost> deathNotice() {
-    return Optional.of(new GroupCommand.ConnectionLost(GroupWorld.GROUP, name, lastHeartbeat));
-  }
-
-  /**
-   * Reports an earlier connection as lost, although the member has sent heartbeats on another one
-   * since.
-   */
-  @Override
-  public Optional<GroupCommand.ConnectionLost> lateNotice() {
-    return Optional.of(new GroupCommand.ConnectionLost(GroupWorld.GROUP, name, previousHeartbeat))
-        .filter(_ -> pendingTicket < 0 && !previousHeartbeat.isEmpty());
-  }
-
   /** Disconnects the member. It continues to read and must not lose partitions. */
   @Override
   public Optional<GroupCommand.ConnectionLost> disconnect(long ms) {
@@ -215,7 +197,7 @@ final class ConsumerProtocolMember implements GroupMember {
     }
     sendAllFields = true;
     nextHeartbeatMs = Math.max(nextHeartbeatMs, world.nowMs() + ms);
-    return deathNotice();
+    return Optional.empty();
   }
 
   // ---- heartbeats
@@ -228,8 +210,6 @@ final class ConsumerProtocolMember implements GroupMember {
     sendAllFields = false;
     needsAcknowledgment = false;
     maybeStartReconciliation();
-    previousHeartbeat = lastHeartbeat;
-    lastHeartbeat = "beat" + world.nextUniqueId();
     return world.send(
         this,
         new GroupCommand.ConsumerHeartbeat(
@@ -237,7 +217,7 @@ final class ConsumerProtocolMember implements GroupMember {
                 GroupWorld.GROUP,
                 name,
                 withEpoch,
-                lastHeartbeat,
+                "beat" + world.nextUniqueId(),
                 true,
                 instanceId,
                 all ? rack : Optional.empty(),
