@@ -445,7 +445,7 @@ public final class ClusterImage {
     }
     configs.addRecords(records);
     security.addRecords(records);
-    allTopics().forEach(topic -> topic.addRecords(records));
+    allTopics().forEach(topic -> topic.addRecords(records, this));
     mirrors.addRecords(records, topics);
     backup.addRecords(records);
     return records;

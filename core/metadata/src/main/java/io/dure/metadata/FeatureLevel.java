@@ -62,7 +62,8 @@ public enum FeatureLevel {
   RELEASE_0_3(Feature.DURE_VERSION, 2, WireError.INVALID_CONFIG, "the features of release 0.3.0"),
   /**
    * Release 0.3.0 would expire the last restore point that has an unavailable topic, and drop the
-   * measured sizes of spans and the count of points.
+   * measured sizes of spans and the count of points. It would also stop at the appointment of a
+   * sole voter.
    */
   RELEASE_0_4(Feature.DURE_VERSION, 3, WireError.INVALID_CONFIG, "the features of release 0.4.0");
 

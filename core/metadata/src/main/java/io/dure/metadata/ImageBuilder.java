@@ -7,6 +7,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.SortedTree;
 import io.dure.base.TopicId;
+import io.dure.config.Feature;
 import io.dure.config.TopicKeys;
 import io.dure.metadata.backup.BackupImage;
 import java.util.ArrayList;
@@ -65,6 +66,7 @@ final class ImageBuilder {
     final List<PartitionImage> partitions;
     final Map<String, String> configs;
     boolean usesDefaultReplicationFactor;
+    boolean requiresBothReplicas;
 
     TopicDraft(TopicImage topic) {
       id = topic.id();
@@ -72,6 +74,7 @@ final class ImageBuilder {
       partitions = new ArrayList<>(topic.partitions());
       configs = new HashMap<>(topic.configs());
       usesDefaultReplicationFactor = topic.usesDefaultReplicationFactor();
+      requiresBothReplicas = topic.requiresBothReplicas();
     }
 
     TopicImage finish() {
@@ -82,6 +85,7 @@ final class ImageBuilder {
           partitions,
           configs,
           usesDefaultReplicationFactor,
+          requiresBothReplicas,
           before.storageName(),
           before.deletedMs());
     }
@@ -114,6 +118,8 @@ final class ImageBuilder {
           change(r.partition(), old -> old.withRequestedReplicationFactor(r.replicationFactor()));
       case MetadataRecord.DefaultReplicationFactorSet r ->
           topic(r.topic()).usesDefaultReplicationFactor = r.byDefault();
+      case MetadataRecord.BothReplicasRequired r ->
+          topic(r.topic()).requiresBothReplicas = r.required();
       case MetadataRecord.TopicConfigured r -> configure(r);
       case MetadataRecord.ConfigChanged r ->
           configs = configs.with(r.resource(), r.key(), r.value());
@@ -207,7 +213,19 @@ final class ImageBuilder {
 
   private void create(MetadataRecord.TopicCreated r) {
     Check.that(topics.byId().get(r.topic()).isEmpty(), "topic ID %s already exists", r.topic());
-    addLive(new TopicImage(r.topic(), r.name(), r.internal(), List.of(), Map.of(), false));
+    int level = features.getOrDefault(Feature.DURE_VERSION.featureName(), 0);
+    boolean requiresBothReplicas = FeatureLevel.RELEASE_0_4.exceeds(Feature.DURE_VERSION, level);
+    addLive(
+        new TopicImage(
+            r.topic(),
+            r.name(),
+            r.internal(),
+            List.of(),
+            Map.of(),
+            false,
+            requiresBothReplicas,
+            r.name(),
+            OptionalLong.empty()));
   }
 
   private void addLive(TopicImage topic) {
@@ -273,6 +291,9 @@ final class ImageBuilder {
   }
 
   private VotingSet votingSet(MetadataRecord.LeaderAppointed r, PartitionImage old) {
+    if (r.isAlone()) {
+      return VotingSet.alone(r.leader(), r.replicas());
+    }
     if (!r.replicas().isEmpty()) {
       return new VotingSet(r.replicas(), r.commitQuorum());
     }

@@ -42,7 +42,6 @@ public sealed interface MetadataRecord {
           TopicCreated _,
           TopicDeleted _,
           PartitionCreated _,
-          LeaderAppointed _,
           EpochOpened _,
           TargetSet _,
           ManuallyAssigned _,
@@ -53,6 +52,8 @@ public sealed interface MetadataRecord {
           FeatureLevelSet _,
           ProducerIdsAllocated _ ->
           FeatureLevel.BASE;
+      case LeaderAppointed r -> r.isAlone() ? FeatureLevel.RELEASE_0_4 : FeatureLevel.BASE;
+      case BothReplicasRequired _ -> FeatureLevel.RELEASE_0_4;
       case TopicConfigured r -> FeatureLevel.ofSetting(r.key(), r.value());
       case ConfigChanged r -> FeatureLevel.ofSetting(r.key(), r.value());
       case AclCreated r ->
@@ -161,7 +162,7 @@ public sealed interface MetadataRecord {
   /**
    * {@code leader} leads {@code epoch}, in this incarnation only.
    *
-   * @param replicas the voters of the epoch, including the leader, in preference order; empty in
+   * @param replicas the replicas of the epoch, including the leader, in preference order; empty in
    *     version 0 records, meaning the partition's current replicas
    * @param commitQuorum the number of voters required to commit a record; 0 in version 0 records,
    *     meaning that it follows from the topic's settings
@@ -196,6 +197,11 @@ public sealed interface MetadataRecord {
     public LeaderAppointed(
         PartitionId partition, int epoch, NodeId leader, Incarnation incarnation) {
       this(partition, epoch, leader, incarnation, List.of(), 0, 0);
+    }
+
+    /** Returns whether the leader is the {@linkplain VotingSet#soleVoter sole voter}. */
+    boolean isAlone() {
+      return replicas.size() == 2 && commitQuorum == 1;
     }
   }
 
@@ -307,6 +313,10 @@ public sealed interface MetadataRecord {
    */
   @Id(58)
   record StorageNameSet(TopicId topic, String storageName) implements Tagged {}
+
+  /** Sets {@link TopicImage#requiresBothReplicas}. */
+  @Id(72)
+  record BothReplicasRequired(TopicId topic, boolean required) implements Tagged {}
 
   /** A record that changes {@link MirrorsImage}. */
   sealed interface OfMirror {}

@@ -4,6 +4,7 @@ import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -18,14 +19,15 @@ import java.util.Set;
  * of them may have committed records that only its own replicas have, so elections need their
  * responses too.
  *
- * @param replicas the voters of {@code epoch}, in preference order; the first is the preferred
+ * @param replicas the replicas of {@code epoch}, in preference order; the first is the preferred
  *     leader
  * @param commitQuorum the number of voters required to commit a record in {@code epoch}; 0 before
  *     the first epoch
+ * @param soleVoter see {@link VotingSet}; empty if all replicas vote
  * @param epoch the newest appointed epoch, -1 before the first
  * @param leader empty before the first appointment, and until a failed leader is replaced
  * @param leaderIncarnation {@link Incarnation#NONE} while there is no leader
- * @param inSync the members in sync with the leader, including learners
+ * @param reportedInSync the members in sync with the leader, including those that do not vote
  * @param earlier the voting sets of earlier epochs that still count in elections; never the set of
  *     {@code epoch}
  * @param target the replicas that will replace the current replicas; empty if there is no such
@@ -41,10 +43,11 @@ public record PartitionImage(
     PartitionId id,
     List<NodeId> replicas,
     int commitQuorum,
+    Optional<NodeId> soleVoter,
     int epoch,
     Optional<NodeId> leader,
     Incarnation leaderIncarnation,
-    Set<NodeId> inSync,
+    Set<NodeId> reportedInSync,
     List<VotingSet> earlier,
     List<NodeId> target,
     boolean manuallyAssigned,
@@ -52,7 +55,7 @@ public record PartitionImage(
     long logStart) {
   public PartitionImage {
     replicas = List.copyOf(replicas);
-    inSync = Set.copyOf(inSync);
+    reportedInSync = Set.copyOf(reportedInSync);
     earlier = List.copyOf(earlier);
     target = List.copyOf(target);
   }
@@ -63,6 +66,7 @@ public record PartitionImage(
         id,
         replicas,
         0,
+        Optional.empty(),
         -1,
         Optional.empty(),
         Incarnation.NONE,
@@ -80,7 +84,38 @@ public record PartitionImage(
   }
 
   public VotingSet votingSet() {
-    return new VotingSet(replicas, commitQuorum);
+    return new VotingSet(replicas, commitQuorum, soleVoter);
+  }
+
+  /** Returns the replicas that vote in {@code epoch}. */
+  public List<NodeId> voters() {
+    return soleVoter.map(List::of).orElse(replicas);
+  }
+
+  /**
+   * Returns the ISR. A suspended replica joins it only when it could replace the other one, because
+   * tools stop that broker as soon as the ISR is complete.
+   */
+  public Set<NodeId> inSync() {
+    if (soleVoter.isEmpty() && earlier.isEmpty()) {
+      return reportedInSync;
+    }
+    Set<NodeId> nodes = new HashSet<>(reportedInSync);
+    for (VotingSet set : votingSets()) {
+      nodes.removeIf(it ->
+          set.replicas().contains(it) && !set.contains(it) && !leader.equals(Optional.of(it)));
+    }
+    return nodes;
+  }
+
+  /**
+   * Returns whether a change of the voting set must complete before another begins. The return of a
+   * suspended replica need not, because its broker may be lost meanwhile.
+   */
+  public boolean isSwitching() {
+    return !earlier.isEmpty()
+        && earlier.stream()
+            .anyMatch(set -> replicas.size() != 2 || !set.replicas().equals(replicas));
   }
 
   /** Returns all voting sets from which an election needs enough responses. */
@@ -101,7 +136,7 @@ public record PartitionImage(
     return target.contains(node) && !replicas.contains(node);
   }
 
-  /** Returns the nodes that replicate the log but do not vote. */
+  /** Returns the new replicas of the target, which replicate the log but do not vote. */
   public List<NodeId> learners() {
     return target.isEmpty()
         ? target
@@ -125,7 +160,7 @@ public record PartitionImage(
   public boolean hasMember(NodeId node) {
     return replicas.contains(node)
         || target.contains(node)
-        || earlier.stream().anyMatch(set -> set.contains(node));
+        || earlier.stream().anyMatch(set -> set.replicas().contains(node));
   }
 
   /**
@@ -139,7 +174,7 @@ public record PartitionImage(
     if (earlier.isEmpty()) {
       return List.of();
     }
-    VotingSet before = earlier.getLast();
+    List<NodeId> before = earlier.getLast().replicas();
     return replicas.stream().filter(node -> !before.contains(node)).toList();
   }
 
@@ -170,6 +205,7 @@ public record PartitionImage(
         id,
         newVotingSet.replicas(),
         newVotingSet.commitQuorum(),
+        newVotingSet.soleVoter(),
         newEpoch,
         Optional.of(newLeader),
         incarnation,
@@ -186,10 +222,11 @@ public record PartitionImage(
         id,
         replicas,
         commitQuorum,
+        soleVoter,
         epoch,
         Optional.empty(),
         Incarnation.NONE,
-        inSync,
+        reportedInSync,
         earlier,
         target,
         manuallyAssigned,
@@ -202,6 +239,7 @@ public record PartitionImage(
         id,
         replicas,
         commitQuorum,
+        soleVoter,
         epoch,
         leader,
         leaderIncarnation,
@@ -219,10 +257,11 @@ public record PartitionImage(
         id,
         replicas,
         commitQuorum,
+        soleVoter,
         epoch,
         leader,
         leaderIncarnation,
-        inSync,
+        reportedInSync,
         earlier,
         other,
         manuallyAssigned,
@@ -235,10 +274,11 @@ public record PartitionImage(
         id,
         replicas,
         commitQuorum,
+        soleVoter,
         epoch,
         leader,
         leaderIncarnation,
-        inSync,
+        reportedInSync,
         earlier,
         target,
         manual,
@@ -251,10 +291,11 @@ public record PartitionImage(
         id,
         replicas,
         commitQuorum,
+        soleVoter,
         epoch,
         leader,
         leaderIncarnation,
-        inSync,
+        reportedInSync,
         earlier,
         target,
         manuallyAssigned,
@@ -271,10 +312,11 @@ public record PartitionImage(
         id,
         replicas,
         commitQuorum,
+        soleVoter,
         epoch,
         leader,
         leaderIncarnation,
-        inSync,
+        reportedInSync,
         List.of(),
         target,
         manuallyAssigned,
@@ -311,23 +353,18 @@ public record PartitionImage(
           new MetadataRecord.LeaderAppointed(
               id,
               before++,
-              set.replicas().getFirst(),
+              set.voters().getFirst(),
               Incarnation.NONE,
               set.replicas(),
               set.commitQuorum()));
     }
-    // A lost leader is not in the image; the preferred leader takes its place in this record.
+    // A lost leader is not in the image; the first voter takes its place in this record.
+    NodeId appointed = leader.orElse(voters().getFirst());
     records.add(
         new MetadataRecord.LeaderAppointed(
-            id,
-            epoch,
-            leader.orElse(firstReplica()),
-            leaderIncarnation,
-            replicas,
-            commitQuorum,
-            logStart));
-    if (!inSync.equals(leader.map(Set::of).orElse(Set.of(firstReplica())))) {
-      records.add(new MetadataRecord.InSyncChanged(id, epoch, inSync));
+            id, epoch, appointed, leaderIncarnation, replicas, commitQuorum, logStart));
+    if (!reportedInSync.equals(Set.of(appointed))) {
+      records.add(new MetadataRecord.InSyncChanged(id, epoch, reportedInSync));
     }
     if (leader.isEmpty()) {
       records.add(new MetadataRecord.LeaderLost(id, epoch));

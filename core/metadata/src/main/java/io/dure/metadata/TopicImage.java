@@ -13,6 +13,10 @@ import java.util.TreeMap;
  *
  * @param usesDefaultReplicationFactor whether it uses the default replication factor rather than
  *     one chosen by a client
+ * @param requiresBothReplicas whether a partition with two replicas needs both, whatever the
+ *     settings. This was promised to the topics that were created before {@link
+ *     FeatureLevel#RELEASE_0_4}, and ends when an operator sets their {@code min.insync.replicas}
+ *     to 1
  * @param storageName identifies the topic in directory names, committed offsets and transactions.
  *     It never changes, so nothing is moved when the topic is deleted or restored. It is the name
  *     at creation, unless another topic still had that storage name
@@ -25,6 +29,7 @@ public record TopicImage(
     List<PartitionImage> partitions,
     Map<String, String> configs,
     boolean usesDefaultReplicationFactor,
+    boolean requiresBothReplicas,
     String storageName,
     OptionalLong deletedMs) {
   public TopicImage {
@@ -47,6 +52,7 @@ public record TopicImage(
         partitions,
         configs,
         usesDefaultReplicationFactor,
+        false,
         name,
         OptionalLong.empty());
   }
@@ -75,6 +81,7 @@ public record TopicImage(
         partitions,
         configs,
         usesDefaultReplicationFactor,
+        requiresBothReplicas,
         otherStorageName,
         otherDeletedMs);
   }
@@ -88,14 +95,17 @@ public record TopicImage(
     return TopicKeys.REMOTE_STORAGE_ENABLE.get(configs);
   }
 
-  /** Appends the records that create this topic. */
-  void addRecords(List<MetadataRecord> records) {
+  /** Appends the records that create this topic at the feature levels of an image. */
+  void addRecords(List<MetadataRecord> records, ClusterImage image) {
     records.add(new MetadataRecord.TopicCreated(id, name, internal));
     if (!storageName.equals(name)) {
       records.add(new MetadataRecord.StorageNameSet(id, storageName));
     }
     if (usesDefaultReplicationFactor) {
       records.add(new MetadataRecord.DefaultReplicationFactorSet(id, true));
+    }
+    if (requiresBothReplicas && FeatureLevel.RELEASE_0_4.isReached(image)) {
+      records.add(new MetadataRecord.BothReplicasRequired(id, true));
     }
     new TreeMap<>(configs)
         .forEach((key, value) ->

@@ -99,6 +99,7 @@ record OwnChanges(ClusterImage before, ClusterImage after) {
               .filter(_ -> isNew(id.topic()));
       // These accompany the creation of a topic.
       case MetadataRecord.StorageNameSet _,
+          MetadataRecord.BothReplicasRequired _,
           MetadataRecord.DefaultReplicationFactorSet _,
           MetadataRecord.ManuallyAssigned _,
           MetadataRecord.TopicRestoredFromBackup _ ->

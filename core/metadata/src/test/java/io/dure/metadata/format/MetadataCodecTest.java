@@ -155,6 +155,7 @@ class MetadataCodecTest {
           new MetadataRecord.TopicRetained(TopicId.METADATA, 1L << 41),
           new MetadataRecord.TopicRestored(TopicId.METADATA, "orders"),
           new MetadataRecord.StorageNameSet(TopicId.METADATA, "orders+01"),
+          new MetadataRecord.BothReplicasRequired(TOPIC, true),
           new MetadataRecord.MirrorChanged(
               new MirrorImage(
                   "old",
