@@ -168,10 +168,10 @@ public final class TopicKeys {
           .synonym(
               "min.insync.replicas",
               "The minimum number of replicas that must have a record on disk before it is"
-                  + " acknowledged. At least a majority of the replicas is always required.")
+                  + " acknowledged. Three or more replicas always require a majority.")
           .text(
               "The number of replicas that must store a write before it is acknowledged."
-                  + " At least a majority is always required, and at most all replicas.");
+                  + " With 1, one of two replicas continues alone if the other fails. Three or more always require a majority. At most all replicas are required.");
   public static final Setting<Boolean> PREALLOCATE =
       KEYS.topic("preallocate", BOOLEAN, "false").text("Preallocates the files of new segments.");
   public static final Setting<Boolean> REMOTE_LOG_COPY_DISABLE =

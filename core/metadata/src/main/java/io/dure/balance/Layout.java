@@ -171,8 +171,8 @@ public record Layout(List<Broker> brokers, List<Partition> partitions, Space spa
   }
 
   /**
-   * Returns the replication factor to use. With too few brokers it is an odd number, because with
-   * two replicas every write needs both, so two tolerate no more failures than one.
+   * Returns the replication factor to use. With too few brokers it is an odd number, because a
+   * majority of an even number tolerates no more failures than that of one replica less.
    */
   static int achievableReplicationFactor(int wanted, int brokers) {
     return brokers >= wanted ? wanted : Math.max(1, brokers - (brokers % 2 == 0 ? 1 : 0));
@@ -196,7 +196,7 @@ public record Layout(List<Broker> brokers, List<Partition> partitions, Space spa
     // A reassignment in progress is left alone, unless it cannot complete because one of its
     // brokers is leaving.
     boolean changing = !partition.target().isEmpty() && !leaves;
-    if (!led || changing || !partition.earlier().isEmpty()) {
+    if (!led || changing || partition.isSwitching()) {
       return Hold.HELD;
     }
     return partition.manuallyAssigned() && !movePinned ? Hold.PINNED : Hold.FREE;

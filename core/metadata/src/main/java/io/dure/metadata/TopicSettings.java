@@ -46,13 +46,16 @@ public final class TopicSettings {
   private final Map<String, String> allBrokers;
   private final Map<String, String> staticDefaults;
   private final boolean supportsReplicatedDurability;
+  private final boolean requiresBothReplicas;
 
   private TopicSettings(
       Map<String, String> overrides,
       Map<String, String> broker,
       Map<String, String> allBrokers,
       Map<String, String> staticDefaults,
-      boolean supportsReplicatedDurability) {
+      boolean supportsReplicatedDurability,
+      boolean requiresBothReplicas) {
+    this.requiresBothReplicas = requiresBothReplicas;
     this.supportsReplicatedDurability = supportsReplicatedDurability;
     this.overrides = overrides;
     this.broker = broker;
@@ -67,7 +70,7 @@ public final class TopicSettings {
 
   /** Returns these topic overrides and Kafka's defaults, without any broker settings. */
   public static TopicSettings of(Map<String, String> overrides) {
-    return new TopicSettings(Map.copyOf(overrides), Map.of(), Map.of(), Map.of(), false);
+    return new TopicSettings(Map.copyOf(overrides), Map.of(), Map.of(), Map.of(), false, true);
   }
 
   /**
@@ -80,12 +83,27 @@ public final class TopicSettings {
    */
   public static TopicSettings effective(
       TopicImage topic, ClusterImage image, NodeId self, Map<String, String> staticDefaults) {
-    return effective(topic.configs(), image, self, staticDefaults);
+    return effective(
+        topic.configs(),
+        topic.internal() || topic.requiresBothReplicas(),
+        image,
+        self,
+        staticDefaults);
   }
 
-  /** Returns the effective settings on one broker of a topic with these overrides. */
+  /** Returns the effective settings on one broker of a new topic with these overrides. */
   public static TopicSettings effective(
       Map<String, String> overrides,
+      ClusterImage image,
+      NodeId self,
+      Map<String, String> staticDefaults) {
+    return effective(
+        overrides, !FeatureLevel.RELEASE_0_4.isReached(image), image, self, staticDefaults);
+  }
+
+  private static TopicSettings effective(
+      Map<String, String> overrides,
+      boolean requiresBothReplicas,
       ClusterImage image,
       NodeId self,
       Map<String, String> staticDefaults) {
@@ -95,7 +113,8 @@ public final class TopicSettings {
         configs.ofBroker(self),
         configs.ofAllBrokers(),
         Map.copyOf(staticDefaults),
-        FeatureLevel.REPLICATED_DURABILITY.isReached(image));
+        FeatureLevel.REPLICATED_DURABILITY.isReached(image),
+        requiresBothReplicas);
   }
 
   /** Returns the documented settings, and the internal settings that this topic overrides. */
@@ -165,7 +184,7 @@ public final class TopicSettings {
     List<Layer> described = new ArrayList<>();
     for (Layer layer : layers(setting)) {
       int value = TopicKeys.MIN_INSYNC_REPLICAS.get(Map.of(setting.key(), layer.value()));
-      int quorum = VotingSet.quorumOf(replicas, value);
+      int quorum = allowsSoleVoter(replicas, value) ? 1 : VotingSet.quorumOf(replicas, value);
       if (layer.source() != Source.TOPIC && value != quorum) {
         described.add(new Layer(Source.DEFAULT, layer.key(), Integer.toString(quorum)));
         break;
@@ -192,6 +211,15 @@ public final class TopicSettings {
     return supportsReplicatedDurability
         && get(TopicKeys.DURABILITY).equals(TopicKeys.REPLICATED)
         && (!internal || isOverridden(TopicKeys.DURABILITY));
+  }
+
+  /** Returns whether one replica may continue alone in a partition that has this many. */
+  public boolean allowsSoleVoter(int replicas) {
+    return allowsSoleVoter(replicas, get(TopicKeys.MIN_INSYNC_REPLICAS));
+  }
+
+  private boolean allowsSoleVoter(int replicas, int minInSync) {
+    return replicas == 2 && minInSync == 1 && !requiresBothReplicas;
   }
 
   public boolean isOverridden(Setting<?> setting) {

@@ -17,6 +17,7 @@ import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.ConfigsImage;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.NodeRoles;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
@@ -273,9 +274,10 @@ public final class DescribeConfigsHandler
       effective.setValue("" + Math.min(Integer.parseInt(effective.value().strip()), brokers));
     }
     if (key.equals(TopicKeys.MIN_INSYNC_REPLICAS.key())) {
-      // The default is the majority of a topic that has the default replication factor.
+      // The default is that of a new topic that has the default replication factor.
       int replicas = Integer.parseInt(brokerLayers(REPLICATION_FACTOR, configs).getFirst().value());
-      layers.getLast().setValue(Integer.toString(VotingSet.quorumOf(replicas, 1)));
+      boolean needsOne = replicas == 2 && FeatureLevel.RELEASE_0_4.isReached(cluster.image());
+      layers.getLast().setValue(Integer.toString(needsOne ? 1 : VotingSet.quorumOf(replicas, 1)));
     }
     return layers;
   }

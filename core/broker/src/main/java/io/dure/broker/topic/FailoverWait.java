@@ -73,7 +73,8 @@ final class FailoverWait implements Runnable {
       for (PartitionImage partition : topic.partitions()) {
         if (partition.leader().isPresent()
             && lost.contains(partition.leader().get())
-            && remainingReplicas(partition, image, lost) >= partition.commitQuorum()) {
+            && remainingReplicas(partition, image, lost)
+                >= Math.min(partition.commitQuorum(), partition.votingSet().requiredResponses())) {
           return true;
         }
       }
@@ -84,7 +85,7 @@ final class FailoverWait implements Runnable {
   private static int remainingReplicas(
       PartitionImage partition, ClusterImage image, Set<NodeId> lost) {
     int remaining = 0;
-    for (NodeId replica : partition.replicas()) {
+    for (NodeId replica : partition.voters()) {
       remaining += image.isLive(replica) && !lost.contains(replica) ? 1 : 0;
     }
     return remaining;

@@ -56,6 +56,9 @@ public final class Appointments {
     Optional<NodeId> mostAdvanced = partitionElection.mostAdvancedWithLostTail(context, partition);
     if (mostAdvanced.isPresent()) {
       electionResult = ElectionResult.ledBy(mostAdvanced.get(), partition);
+    } else if (partitionElection.reliesOnUnverified(context, partition)) {
+      // A shorter log does not prove that the rest of a longer one is uncommitted.
+      electionResult = ElectionResult.mostAdvanced(partition, responses, context::byLeadership);
     } else if (partitionElection.isPlanned()) {
       VotingSet wanted = VotingSetChanges.wanted(context, partition);
       List<NodeId> candidates = candidates(partitionElection, partition, wanted);
@@ -67,10 +70,10 @@ public final class Appointments {
         return false;
       }
     } else {
+      List<NodeId> avoided = avoided(partitionElection, partition);
       electionResult =
-          ElectionResult.unplanned(
-              partition, responses, partitionElection.stuck(), context::byLeadership);
-      if (partitionElection.stuck().contains(electionResult.leader())
+          ElectionResult.unplanned(partition, responses, avoided, context::byLeadership);
+      if (avoided.contains(electionResult.leader())
           && mayImprove(partitionElection, responses, partition)) {
         return false;
       }
@@ -79,17 +82,24 @@ public final class Appointments {
     BrokerImage leader = context.image().broker(electionResult.leader()).orElseThrow();
     // A deletion in the image may not be durable yet on the replicas that responded.
     long logStart = Math.max(partition.logStart(), responses.logStart());
+    VotingSet voters = new SoleVoters(context).after(partitionElection, partition, electionResult);
     context.enqueue(
-        appointment(
-            partition.id(),
-            partitionElection.epoch(),
-            leader,
-            electionResult.votingSet(),
-            logStart));
+        appointment(partition.id(), partitionElection.epoch(), leader, voters, logStart));
     if (electionResult.isRollback(partition)) {
       context.enqueue(new MetadataRecord.TargetSet(partition.id(), partition.replicas()));
     }
     return true;
+  }
+
+  /**
+   * Returns the replicas that lead only if no other can. A stuck leader that may continue alone
+   * stays, because its follower is the likely cause.
+   */
+  private List<NodeId> avoided(PartitionElection partitionElection, PartitionImage partition) {
+    List<NodeId> stuck = partitionElection.stuck();
+    return !stuck.isEmpty() && new SoleVoters(context).isAllowed(partition, partition.votingSet())
+        ? partition.voters().stream().filter(it -> !it.equals(stuck.getLast())).toList()
+        : stuck;
   }
 
   /**
@@ -201,7 +211,7 @@ public final class Appointments {
   List<NodeId> candidates(
       PartitionElection partitionElection, PartitionImage partition, VotingSet wanted) {
     Set<NodeId> candidates = new LinkedHashSet<>();
-    List<NodeId> byLeadership = context.byLeadership(wanted.replicas());
+    List<NodeId> byLeadership = context.byLeadership(wanted.voters());
     int bestRank = context.image().leaderRank(byLeadership.getFirst());
     partitionElection.desiredLeader().ifPresent(candidates::add);
     candidates.add(context.image().preferredLeader(wanted.replicas()));

@@ -28,10 +28,10 @@ record ElectionResult(NodeId leader, VotingSet votingSet) {
       List<NodeId> stuck,
       UnaryOperator<List<NodeId>> order) {
     if (!stuck.isEmpty()) {
-      Set<NodeId> candidates = new LinkedHashSet<>(order.apply(partition.replicas()));
-      partition.earlier().forEach(set -> candidates.addAll(order.apply(set.replicas())));
+      Set<NodeId> candidates = new LinkedHashSet<>(order.apply(partition.voters()));
+      partition.earlier().forEach(set -> candidates.addAll(order.apply(set.voters())));
       stuck.forEach(candidates::remove);
-      stuck.stream().filter(partition.replicas()::contains).forEach(candidates::add);
+      stuck.stream().filter(partition.voters()::contains).forEach(candidates::add);
       for (NodeId candidate : candidates) {
         if (responses.hasAllCommitted(candidate)) {
           return new ElectionResult(candidate, newestSetOf(candidate, partition));
@@ -66,10 +66,10 @@ record ElectionResult(NodeId leader, VotingSet votingSet) {
    * Elects the most advanced replica. During a replica change, that replica may belong only to the
    * old voting set, which is then reinstated.
    */
-  private static ElectionResult mostAdvanced(
+  static ElectionResult mostAdvanced(
       PartitionImage partition, FenceResponses responses, UnaryOperator<List<NodeId>> order) {
-    Set<NodeId> voters = new LinkedHashSet<>(partition.replicas());
-    partition.earlier().forEach(set -> voters.addAll(set.replicas()));
+    Set<NodeId> voters = new LinkedHashSet<>(partition.voters());
+    partition.earlier().forEach(set -> voters.addAll(set.voters()));
     NodeId leader = responses.mostAdvanced(order.apply(List.copyOf(voters))).orElseThrow();
     return ledBy(leader, partition);
   }

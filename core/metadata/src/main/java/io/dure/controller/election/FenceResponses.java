@@ -82,7 +82,7 @@ record FenceResponses(List<VotingSet> sets, Map<NodeId, FenceResponse> responses
   }
 
   private long responseCount(VotingSet set) {
-    return set.replicas().stream().filter(responses::containsKey).count();
+    return set.voters().stream().filter(responses::containsKey).count();
   }
 
   /**
@@ -144,11 +144,11 @@ record FenceResponses(List<VotingSet> sets, Map<NodeId, FenceResponse> responses
    * Returns the minimum number of replicas in any commit quorum of {@code set} that have responded.
    */
   private int minQuorumResponses(VotingSet set) {
-    return (int) (set.commitQuorum() - (set.replicas().size() - responseCount(set)));
+    return (int) (set.commitQuorum() - (set.voters().size() - responseCount(set)));
   }
 
   private Stream<FenceResponse> joined(VotingSet set, int epoch) {
-    return set.replicas().stream()
+    return set.voters().stream()
         .flatMap(node -> Optional.ofNullable(responses.get(node)).stream())
         .filter(fenceResponse -> fenceResponse.joinedEpoch() >= epoch);
   }

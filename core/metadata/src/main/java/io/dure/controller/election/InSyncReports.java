@@ -67,7 +67,7 @@ public final class InSyncReports {
   private void write(ControllerEvent.InSyncReported report) {
     context.backlog().spend(Work.LOOKUP);
     partitionOf(report)
-        .filter(partition -> !partition.inSync().equals(report.inSync()))
+        .filter(partition -> !partition.reportedInSync().equals(report.inSync()))
         .ifPresent(_ ->
             context.enqueue(
                 new MetadataRecord.InSyncChanged(

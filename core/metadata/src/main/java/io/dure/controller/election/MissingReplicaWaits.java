@@ -120,9 +120,9 @@ final class MissingReplicaWaits {
     Set<NodeId> missing = new TreeSet<>();
     for (VotingSet set : partition.votingSets()) {
       List<Assurance> ofSet =
-          set.replicas().stream().filter(responses::containsKey).map(responses::get).toList();
-      if (Assurance.requiresWait(ofSet, set.requiredResponses(), set.replicas().size())) {
-        set.replicas().stream().filter(node -> !responses.containsKey(node)).forEach(missing::add);
+          set.voters().stream().filter(responses::containsKey).map(responses::get).toList();
+      if (Assurance.requiresWait(ofSet, set.requiredResponses(), set.voters().size())) {
+        set.voters().stream().filter(node -> !responses.containsKey(node)).forEach(missing::add);
       }
     }
     return missing;

@@ -208,6 +208,13 @@ final class PartitionElection {
     return rest.isEnough() ? rest : all;
   }
 
+  /** Returns whether the responses are sufficient only with that of an unverified replica. */
+  boolean reliesOnUnverified(ControllerContext context, PartitionImage image) {
+    return responses.entrySet().stream()
+        .filter(it -> it.getValue().assurance == Assurance.UNVERIFIED)
+        .anyMatch(it -> verifiedResponses(context, image).responses().containsKey(it.getKey()));
+  }
+
   /**
    * Returns a voter that may have lost its newest records but is still ahead of all complete
    * replicas, if the complete replicas are sufficient only when an unverified replica is included.
@@ -219,9 +226,6 @@ final class PartitionElection {
     if (!assurances.containsValue(Assurance.INCOMPLETE)) {
       return Optional.empty();
     }
-    boolean reliesOnUnverified =
-        verifiedResponses(context, image).responses().keySet().stream()
-            .anyMatch(node -> assurances.get(node) == Assurance.UNVERIFIED);
     return positions(context, image).entrySet().stream()
         .filter(each -> image.votingSets().stream().anyMatch(set -> set.contains(each.getKey())))
         .max(
@@ -230,7 +234,7 @@ final class PartitionElection {
                 .thenComparing(each -> each.getValue().isComplete())
                 .thenComparing(Map.Entry::getKey))
         .filter(each -> !each.getValue().isComplete() && each.getValue().lastJoined() >= 0)
-        .filter(_ -> reliesOnUnverified)
+        .filter(_ -> reliesOnUnverified(context, image))
         .map(Map.Entry::getKey);
   }
 

@@ -140,7 +140,10 @@ public final class PartitionElections {
                 .ifPresent(partition -> onNewMembers(partition, partition.members())));
   }
 
-  /** Elects new leaders for the partitions led by these brokers, which are no longer live. */
+  /**
+   * Elects new leaders for the partitions led by these brokers, which are no longer live, and lets
+   * the leaders continue whose only follower they were.
+   */
   public void onLost(Collection<NodeId> nodes) {
     probes.forget(nodes);
     lostScans.request(nodes);
@@ -152,6 +155,12 @@ public final class PartitionElections {
         (_, partition) -> {
           if (partition.leader().filter(lost::contains).isPresent()) {
             electIfLeaderless(partition);
+          } else if (partition.voters().size() == 2
+              && !Collections.disjoint(lost, partition.voters())
+              && VotingSetChanges.wanted(context, partition).soleVoter().isPresent()
+              && partition.leader().isPresent()
+              && !isOpen(partition.id())) {
+            startPlanned(partition);
           }
         });
   }

@@ -102,14 +102,14 @@ public final class StuckLeaders {
    * next leader to commit.
    */
   private boolean mayHelp(PartitionImage partition) {
-    return partition.replicas().size() > 1
+    return partition.voters().size() > 1
         && recentlySeenCount(partition.votingSet()) >= partition.votingSet().commitQuorum()
         && partition.votingSets().stream()
             .allMatch(set -> recentlySeenCount(set) >= set.requiredResponses());
   }
 
   private long recentlySeenCount(VotingSet set) {
-    return set.replicas().stream().filter(liveness::wasSeenRecently).count();
+    return set.voters().stream().filter(liveness::wasSeenRecently).count();
   }
 
   /**

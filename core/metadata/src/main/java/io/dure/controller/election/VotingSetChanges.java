@@ -16,8 +16,8 @@ import java.util.Map;
 
 /**
  * Changes the voting sets of partitions: to the replicas of a reassignment, once all of them are in
- * sync, and to the configured commit quorum. A voting set never changes within an epoch, so each
- * change is a planned election.
+ * sync, to the configured commit quorum, and to and from {@link SoleVoters}. A voting set never
+ * changes within an epoch, so each change is a planned election.
  *
  * <p>A change starts only when the previous change is complete, that is, when the current epoch is
  * known to be open. At most two voting sets therefore have to respond in an election, unless
@@ -77,15 +77,20 @@ public final class VotingSetChanges {
     return context
         .image()
         .topic(partition.id().topic())
-        .filter(_ -> partition.earlier().isEmpty())
         .map(topic -> wanted(context, context.minInSync(topic.configs()), partition))
         .orElse(partition.votingSet());
   }
 
   private static VotingSet wanted(
       ControllerContext context, int minInSync, PartitionImage partition) {
-    var replicas = targetIsReady(context, partition) ? partition.target() : partition.replicas();
-    return ControllerContext.votingSet(minInSync, replicas);
+    if (!partition.isSwitching() && targetIsReady(context, partition)) {
+      return ControllerContext.votingSet(minInSync, partition.target());
+    }
+    VotingSet set =
+        partition.isSwitching()
+            ? partition.votingSet()
+            : ControllerContext.votingSet(minInSync, partition.replicas());
+    return new SoleVoters(context).withoutAbsent(partition, set);
   }
 
   /**
@@ -94,7 +99,7 @@ public final class VotingSetChanges {
    */
   private static boolean targetIsReady(ControllerContext context, PartitionImage partition) {
     return !partition.target().isEmpty()
-        && partition.inSync().containsAll(partition.target())
+        && partition.reportedInSync().containsAll(partition.target())
         && partition.target().stream().allMatch(context.image()::isLive);
   }
 
@@ -169,23 +174,24 @@ public final class VotingSetChanges {
         context.image().partitionCount() / BATCH_DIVISOR, MIN_BATCH_SIZE, MAX_BATCH_SIZE);
   }
 
-  /**
-   * Returns whether an operator requested the change, either of the replicas or of the commit
-   * quorum.
-   */
-  private static boolean isUrgent(PartitionImage partition) {
-    return partition.manuallyAssigned() || partition.target().isEmpty();
+  /** Returns whether the change is not a move of the balancer. */
+  private boolean isUrgent(PartitionImage partition) {
+    return partition.manuallyAssigned() || !targetIsReady(context, partition);
   }
 
   private void begin(PartitionImage partition) {
     recordAttempt(partition.id());
-    partitionElections.startPlanned(partition);
+    // A returning replica first votes, and takes the leadership back like any other.
+    partition
+        .soleVoter()
+        .ifPresentOrElse(
+            leader -> partitionElections.startPlanned(partition, leader),
+            () -> partitionElections.startPlanned(partition));
   }
 
   /** Returns whether the partition needs no change until the image changes. */
   private boolean isSettled(int minInSync, PartitionImage partition) {
     return partition.epoch() < 0
-        || !partition.earlier().isEmpty()
         || wanted(context, minInSync, partition).equals(partition.votingSet());
   }
 

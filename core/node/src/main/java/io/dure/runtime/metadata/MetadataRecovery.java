@@ -12,10 +12,12 @@ import io.dure.log.index.LogFiles;
 import io.dure.log.segment.TimedOffset;
 import io.dure.log.settings.LogSettings;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.RecoveredMirrors;
 import io.dure.metadata.TopicImage;
+import io.dure.metadata.VotingSet;
 import io.dure.metadata.format.ImageSnapshot;
 import io.dure.quorum.QuorumState;
 import io.dure.replication.ReplicaState;
@@ -203,12 +205,27 @@ public final class MetadataRecovery {
     for (TopicImage topic : image.topics()) {
       for (PartitionImage partition : topic.partitions()) {
         if (partition.epoch() >= 0) {
+          if (partition.replicas().size() == 2
+              && !topic.internal()
+              && FeatureLevel.RELEASE_0_4.isReached(image)) {
+            requireBothResponses(partition, records);
+          }
           skipEpochs(partition, records);
         }
       }
     }
     records.addAll(RecoveredMirrors.records(image));
     return image.apply(records, image.endOffset() + OFFSETS_SKIPPED);
+  }
+
+  /** The lost metadata may have let either replica continue alone, so the election needs both. */
+  private static void requireBothResponses(PartitionImage partition, List<MetadataRecord> records) {
+    int epoch = partition.epoch();
+    for (NodeId replica : partition.replicas()) {
+      records.add(
+          new MetadataRecord.LeaderAppointed(
+              partition.id(), ++epoch, replica, Incarnation.NONE, partition.replicas(), 1));
+    }
   }
 
   /** Leaves the partition leaderless in a later epoch, so that an election queries its replicas. */
@@ -221,9 +238,10 @@ public final class MetadataRecovery {
             partition.firstReplica(),
             Incarnation.NONE,
             partition.replicas(),
-            partition.commitQuorum(),
+            VotingSet.quorumOf(partition.replicas().size(), partition.commitQuorum()),
             partition.logStart()));
-    records.add(new MetadataRecord.InSyncChanged(partition.id(), epoch, partition.inSync()));
+    records.add(
+        new MetadataRecord.InSyncChanged(partition.id(), epoch, partition.reportedInSync()));
     records.add(new MetadataRecord.LeaderLost(partition.id(), epoch));
   }
 

@@ -50,6 +50,6 @@ final class UnavailableTopics {
   /** A leader without a quorum cannot confirm the end of its log. */
   private static boolean isAvailable(PartitionImage partition, ClusterImage image) {
     return partition.leader().filter(image::isLive).isPresent()
-        && partition.replicas().stream().filter(image::isLive).count() >= partition.commitQuorum();
+        && partition.voters().stream().filter(image::isLive).count() >= partition.commitQuorum();
   }
 }

@@ -184,7 +184,9 @@ final class ConvergenceCheck {
             || replicas.get(partition.id()).size() != partition.replicas().size()) {
           found.add(MISSING + partition.id() + ": " + described(partition.id()));
         }
-        if (partition.isChanging() || !partition.earlier().isEmpty()) {
+        if (partition.isChanging()
+            || partition.soleVoter().isPresent()
+            || !partition.earlier().isEmpty()) {
           found.add(CHANGING + partition);
         }
       }

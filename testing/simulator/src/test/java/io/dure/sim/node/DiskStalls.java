@@ -177,7 +177,7 @@ final class DiskStalls {
   }
 
   private static boolean hasQuorum(VotingSet set, NodeId without) {
-    long others = set.replicas().stream().filter(each -> !each.equals(without)).count();
+    long others = set.voters().stream().filter(each -> !each.equals(without)).count();
     return others >= Math.max(set.commitQuorum(), set.replicas().size() / 2 + 1);
   }
 

@@ -1,8 +1,10 @@
 package io.dure.sim.node;
 
 import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
+import io.dure.sim.SimNode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +50,12 @@ final class FailoverCheck {
         "there are three voters",
         RESTART_TIMEOUT_MS,
         () -> world.cluster().image().voters().size() >= 3);
+    List<PartitionId> pairs = pairsThatNeedOneReplica();
     world.processes().bringDown(offline, false);
+    world.await(
+        () -> "one of two replicas continues without " + offline + ": " + pairs,
+        balanceTimeoutMs,
+        () -> pairs.stream().allMatch(id -> canCommitWithout(id, offline)));
     world.await(
         () -> "leaders are balanced without " + offline + ": " + unbalancedPartitions(),
         balanceTimeoutMs,
@@ -59,6 +66,27 @@ final class FailoverCheck {
         "the preferred leaders are restored",
         PREFERRED_LEADER_TIMEOUT_MS,
         this::arePreferredLeadersRestored);
+  }
+
+  private List<PartitionId> pairsThatNeedOneReplica() {
+    SimNode node = world.cluster().sim(world.nodes().getFirst());
+    return world.cluster().newestImage().topics().stream()
+        .filter(topic -> node.node().settingsOf(topic).allowsSoleVoter(2))
+        .flatMap(topic -> topic.partitions().stream())
+        .filter(it -> it.voters().size() == 2 && it.earlier().isEmpty() && !it.isChanging())
+        .map(PartitionImage::id)
+        .toList();
+  }
+
+  private boolean canCommitWithout(PartitionId id, NodeId offline) {
+    return world
+        .cluster()
+        .newestImage()
+        .partition(id)
+        .map(it ->
+            it.replicas().size() != 2
+                || (!it.voters().contains(offline) && world.cluster().hasLeader(id)))
+        .orElse(true);
   }
 
   private boolean isBalanced() {
@@ -98,7 +126,7 @@ final class FailoverCheck {
   private boolean canHaveLeader(PartitionImage partition) {
     return partition.votingSets().stream()
         .allMatch(set ->
-            set.replicas().stream().filter(world.cluster()::isUp).count() >= set.commitQuorum());
+            set.voters().stream().filter(world.cluster()::isUp).count() >= set.commitQuorum());
   }
 
   private static List<PartitionImage> partitions(ClusterImage image) {

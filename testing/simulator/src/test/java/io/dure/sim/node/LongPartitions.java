@@ -164,7 +164,6 @@ final class LongPartitions {
   }
 
   private static boolean containsQuorum(VotingSet set, List<NodeId> some) {
-    return set.replicas().stream().filter(some::contains).count()
-        >= Math.max(1, set.commitQuorum());
+    return set.voters().stream().filter(some::contains).count() >= Math.max(1, set.commitQuorum());
   }
 }

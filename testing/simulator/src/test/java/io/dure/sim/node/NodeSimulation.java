@@ -32,6 +32,7 @@ public final class NodeSimulation implements Simulation {
     others.put("deleted topics restored", counts.restores);
     others.put("ACL changes", counts.aclChanges);
     others.put("address changes", (long) world.addresses().moves());
+    others.put("replicas that continued alone", counts.soleVoters);
     others.put("forced partition recoveries", counts.recoveries);
     others.put("forced metadata recoveries", counts.metadataRecoveries);
     if (Switches.DAMAGED_DISKS) {

@@ -4,6 +4,7 @@ import io.dure.base.DiskException;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.log.format.EpochHistory;
+import io.dure.metadata.PartitionImage;
 import io.dure.runtime.partition.NodeProbe;
 import io.dure.sim.Invariant;
 import io.dure.sim.SimNode;
@@ -219,6 +220,12 @@ final class Observer {
       if (replica.ledEpoch() >= 0) {
         durability.onEpochStarted(partition, replica.commitQuorum());
         world.counts().elections++;
+        world
+            .cluster()
+            .newestImage()
+            .partition(partition)
+            .flatMap(PartitionImage::soleVoter)
+            .ifPresent(_ -> world.counts().soleVoters++);
         world.trace(
             incarnation,
             partition,

@@ -206,7 +206,7 @@ final class PartitionRecovery {
   }
 
   private boolean canElect(PartitionId partition, VotingSet set) {
-    return set.replicas().stream()
+    return set.voters().stream()
             .filter(node ->
                 world.cluster().serves(node)
                     && !unstable.equals(Optional.of(node))

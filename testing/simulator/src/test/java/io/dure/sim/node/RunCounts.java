@@ -44,6 +44,7 @@ final class RunCounts {
   long damagedDisks;
   long damagedStops;
   long recoveries;
+  long soleVoters;
   long metadataRecoveries;
 
   /** Returns the counters of each kind of fault, by name. */

@@ -55,7 +55,7 @@ final class LeaderStateReporter {
       return;
     }
     Set<NodeId> now = reported(image);
-    if (!now.isEmpty() && !now.equals(image.inSync())) {
+    if (!now.isEmpty() && !now.equals(image.reportedInSync())) {
       services.toController(new PeerMessage.InSync(id, ledEpoch, now));
     }
     if (opened && image.epoch() == ledEpoch && !image.earlier().isEmpty()) {
@@ -66,8 +66,8 @@ final class LeaderStateReporter {
   /** Updates {@link #inSync} and returns the ISR that the image should contain. */
   private Set<NodeId> reported(PartitionImage image) {
     List<NodeId> members = image.members();
-    if (keepingUp.equals(image.inSync())) {
-      keepingUp = image.inSync(); // share one set instead of retaining two
+    if (keepingUp.equals(image.reportedInSync())) {
+      keepingUp = image.reportedInSync(); // share one set instead of retaining two
     }
     inSync = keepingUp;
     Set<NodeId> reported = keepingUp;

@@ -2,10 +2,13 @@ package io.dure.runtime.partition.replica;
 
 import io.dure.base.NodeId;
 import io.dure.log.PartitionLog;
+import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
+import io.dure.metadata.TopicSettings;
 import io.dure.replication.Replica;
 import io.dure.replication.Role;
 import io.dure.runtime.host.LoopContext;
+import io.dure.runtime.host.MetadataView;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.runtime.peer.PeerLiveness;
@@ -29,6 +32,7 @@ public final class PartitionState implements PendingClientRequests.PartitionView
   private final boolean internal;
 
   private final LoopContext context;
+  private final MetadataView metadata;
   private final Replica replica;
   private PartitionImage image;
   private int ledEpoch = NOT_LEADING;
@@ -37,10 +41,12 @@ public final class PartitionState implements PendingClientRequests.PartitionView
   private List<NodeId> learners = List.of();
   private long highWatermark;
 
-  PartitionState(PartitionImage image, boolean internal, LoopContext context, Replica replica) {
+  PartitionState(
+      PartitionImage image, boolean internal, ReplicaServices services, Replica replica) {
     this.image = image;
     this.internal = internal;
-    this.context = context;
+    this.context = services.context();
+    this.metadata = services.metadata();
     this.replica = replica;
     this.highWatermark = replica.history().start();
   }
@@ -184,9 +190,39 @@ public final class PartitionState implements PendingClientRequests.PartitionView
     return Math.max(1, image.commitQuorum());
   }
 
+  /**
+   * A leader that has lost its only follower keeps its writes if the controller can let it
+   * continue.
+   */
   @Override
   public boolean enoughReachable() {
+    return image.soleVoter().isPresent()
+        ? mayContinueAlone()
+        : reachesCommitQuorum() || (mayContinueAlone() && !metadata.isMinority());
+  }
+
+  boolean reachesCommitQuorum() {
     return isCommitQuorum(context.peerLiveness()::reachable);
+  }
+
+  /**
+   * Returns whether this is one of two replicas, of which the topic needs only one. A majority of
+   * the metadata's voters must be reachable, because nothing is acknowledged without a majority.
+   */
+  boolean mayContinueAlone() {
+    if (image.replicas().size() != 2) {
+      return false;
+    }
+    ClusterImage cluster = metadata.image();
+    long reachable = cluster.voters().stream().filter(context.peerLiveness()::reachable).count();
+    return 2 * reachable > cluster.voters().size()
+        && cluster
+            .topic(image.id().topic())
+            .filter(it ->
+                TopicSettings.effective(
+                        it, cluster, context.settings().self(), context.settings().started())
+                    .allowsSoleVoter(2))
+            .isPresent();
   }
 
   /**
@@ -197,13 +233,14 @@ public final class PartitionState implements PendingClientRequests.PartitionView
     PeerLiveness peerLiveness = context.peerLiveness();
     return internal
         || (context.diskSpace().acceptsRecords(bytes)
-            && isCommitQuorum(
-                node -> peerLiveness.reachable(node) && !peerLiveness.diskIsLow(node)));
+            && (isCommitQuorum(
+                    node -> peerLiveness.reachable(node) && !peerLiveness.diskIsLow(node))
+                || mayContinueAlone()));
   }
 
   private boolean isCommitQuorum(Predicate<NodeId> counts) {
     int counted = 0;
-    for (NodeId node : image.replicas()) {
+    for (NodeId node : image.voters()) {
       if (counts.test(node)) {
         counted++;
       }

@@ -119,7 +119,7 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
             services.replicaSettings());
     replica.compactedBefore(log.lastCompactedEnd());
     opened.unjoinedEpoch().ifPresent(replica::verifiedThrough);
-    this.partition = new PartitionState(image, topic.internal(), context, replica);
+    this.partition = new PartitionState(image, topic.internal(), services, replica);
     this.leaderState = new LeaderStateReporter(id, services);
     this.assurance = new ReplicaAssurance(opened.verdict());
     this.start = new LogStartOffset(this, partition, groupCommitLog, services);

@@ -19,6 +19,8 @@ import io.dure.runtime.partition.replica.FirstWriteQueue.Creates;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.runtime.storage.DiskSpaceGuard;
 import io.dure.runtime.storage.LogDirectory;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -178,12 +180,23 @@ public final class ReplicaInbox {
                   newer.epoch(),
                   newer.leader().get(),
                   newer.leaderIncarnation(),
-                  newer.replicas(),
-                  newer.learners(),
+                  newer.voters(),
+                  nonVoters(newer),
                   newer.commitQuorum(),
                   new LogPosition(remote.lastEpoch(), remote.end()))));
       host.clients().commitWatchers().wakeAll();
     }
+  }
+
+  /** The core treats a suspended replica as a learner. The limits of a move do not apply to it. */
+  private static List<NodeId> nonVoters(PartitionImage partition) {
+    if (partition.soleVoter().isEmpty()) {
+      return partition.learners();
+    }
+    List<NodeId> nodes = new ArrayList<>(partition.replicas());
+    nodes.removeAll(partition.voters());
+    nodes.addAll(partition.learners());
+    return nodes;
   }
 
   /**

@@ -54,9 +54,11 @@ final class StuckLeader {
     if (!(replica.role() instanceof Role.Leading(var leadership))) {
       return;
     }
-    long acknowledgedNow = leadership.acknowledged();
+    // A follower that is copying a long log makes progress, but may not be worth waiting for.
+    long acknowledgedNow =
+        partition.mayContinueAlone() ? partition.highWatermark() : leadership.acknowledged();
     boolean commits =
-        partition.enoughReachable() && (acknowledgedNow != acknowledged || !awaitsCommit());
+        partition.reachesCommitQuorum() && (acknowledgedNow != acknowledged || !awaitsCommit());
     if (commits || committed || partition.ledEpoch() != epoch || nowMs - tickMs > PAUSE_MS) {
       reportAtMs = nowMs + TIMEOUT_MS;
       busyFollowersDeadlineMs = reportAtMs + BUSY_FOLLOWERS_MS;
@@ -89,7 +91,7 @@ final class StuckLeader {
    */
   private boolean waitsForBusyFollowers(long nowMs) {
     long working =
-        partition.image().replicas().stream()
+        partition.image().voters().stream()
             .filter(node -> services.hasProgressed(node, nowMs - TIMEOUT_MS))
             .count();
     return nowMs < busyFollowersDeadlineMs && working + 1 >= partition.commitQuorum();
@@ -109,7 +111,7 @@ final class StuckLeader {
   /** Returns true if enough replicas are alive. Otherwise no other leader could commit either. */
   private boolean enoughLive() {
     ClusterImage image = services.metadata().image();
-    return partition.image().replicas().stream().filter(image::isLive).count()
+    return partition.image().voters().stream().filter(image::isLive).count()
         >= partition.image().commitQuorum();
   }
 }
