@@ -16,6 +16,7 @@ import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.PartitionImage;
+import io.dure.metadata.VotingSet;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,6 +44,7 @@ final class ElectionsUnderFaults {
   private final Random random;
   private final int replicas;
   private final int commitQuorum;
+  private final int leastQuorum;
   private final List<Replica> nodes = new ArrayList<>();
 
   /**
@@ -83,6 +85,7 @@ final class ElectionsUnderFaults {
     List<Long> log = new ArrayList<>();
     int leading = -1;
     int startEnd;
+    int ledQuorum;
     final Set<Integer> ledInThisIncarnation = new HashSet<>();
     final Map<NodeId, Integer> acked = new HashMap<>();
 
@@ -93,8 +96,10 @@ final class ElectionsUnderFaults {
 
   ElectionsUnderFaults(long seed) {
     random = new Random(seed);
-    replicas = random.nextInt(4) == 0 ? 5 : 3;
-    commitQuorum = replicas / 2 + 1 + (random.nextInt(4) == 0 ? 1 : 0);
+    replicas = List.of(5, 3, 3, 2).get(random.nextInt(4));
+    int minInSync = (replicas + 1) / 2 + (random.nextInt(4) == 0 ? 1 : 0);
+    commitQuorum = VotingSet.quorumOf(replicas, minInSync);
+    leastQuorum = minInSync;
     for (int i = 1; i <= replicas; i++) {
       nodes.add(new Replica(i));
     }
@@ -114,7 +119,7 @@ final class ElectionsUnderFaults {
                         1,
                         replicas,
                         List.of(),
-                        Map.of("min.insync.replicas", Optional.of(Integer.toString(commitQuorum))),
+                        Map.of("min.insync.replicas", Optional.of(Integer.toString(minInSync))),
                         false)),
                 false),
             0));
@@ -155,6 +160,7 @@ final class ElectionsUnderFaults {
     replicateAll();
     Optional<NodeId> leader = partition().flatMap(PartitionImage::leader);
     return committed.size() > before
+        && partition().orElseThrow().commitQuorum() == commitQuorum
         && leader.equals(partition().map(PartitionImage::firstReplica));
   }
 
@@ -317,6 +323,7 @@ final class ElectionsUnderFaults {
 
   private void checkAppointment(MetadataRecord.LeaderAppointed appointed) {
     appointments++;
+    check(appointed.commitQuorum() >= leastQuorum, "appointed a quorum below min.insync.replicas");
     ClusterImage image = images.getLast();
     Optional<BrokerImage> leader = image.broker(appointed.leader());
     check(leader.isPresent() && leader.get().live(), "appointed a dead leader");
@@ -424,6 +431,7 @@ final class ElectionsUnderFaults {
           "leader of epoch " + partition.epoch() + " lacks committed records");
       replica.leading = partition.epoch();
       replica.startEnd = replica.log.size();
+      replica.ledQuorum = partition.commitQuorum();
       replica.joined = partition.epoch();
       replica.acked.clear();
     }
@@ -469,13 +477,13 @@ final class ElectionsUnderFaults {
   }
 
   private void commit(Replica leader) {
-    List<Integer> ends = new ArrayList<>(leader.acked.values());
+    List<Integer> ends = new ArrayList<>(leader.ledQuorum == 1 ? List.of() : leader.acked.values());
     ends.add(leader.log.size());
-    if (ends.size() < commitQuorum) {
+    if (ends.size() < leader.ledQuorum) {
       return;
     }
     ends.sort((a, b) -> Integer.compare(b, a));
-    int end = ends.get(commitQuorum - 1);
+    int end = ends.get(leader.ledQuorum - 1);
     int shared = Math.min(end, committed.size());
     check(
         leader.log.subList(0, shared).equals(committed.subList(0, shared)),
@@ -491,6 +499,9 @@ final class ElectionsUnderFaults {
       inSync.add(leader.node);
       toController(
           new ControllerEvent.InSyncReported(leader.node, PARTITION, leader.leading, inSync));
+      if (inSync.size() >= leader.ledQuorum) {
+        toController(new ControllerEvent.OpenedReported(leader.node, PARTITION, leader.leading));
+      }
     }
   }
 

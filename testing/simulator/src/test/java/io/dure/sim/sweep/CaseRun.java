@@ -150,7 +150,8 @@ final class CaseRun {
 
   /** Only a leader uses its time index, its producer state and its open transactions. */
   private void checkVictimAsLeader() {
-    Optional<List<NodeId>> order = Optional.of(List.of(VICTIM, HEALTHY, STALE));
+    Optional<List<NodeId>> order =
+        Optional.of(recording.history().workload().replicasAmong(List.of(VICTIM, HEALTHY, STALE)));
     brokers.command(
         new Command.AlterReassignments(
             PARTITIONS.stream()
@@ -173,7 +174,7 @@ final class CaseRun {
 
   private void checkAllReplicas() {
     brokers.awaitComplete();
-    for (NodeId broker : Brokers.ALL) {
+    for (NodeId broker : recording.history().workload().replicasAmong(Brokers.ALL)) {
       clients.forEach(client -> awaitServesAll(client, broker));
     }
     brokers.await(

@@ -37,6 +37,7 @@ record History(Workload workload, Ending ending) {
             of(Workload.JOURNALED, Ending.values()),
             of(Workload.FLUSHED, Ending.values()),
             of(Workload.DIRECT, Ending.KILLED, Ending.REBOOTED, Ending.DIVERGED),
+            of(Workload.PAIR, Ending.KILLED, Ending.REBOOTED, Ending.STOPPED, Ending.DIVERGED),
             of(Workload.REPLICATED, Ending.KILLED, Ending.REBOOTED, Ending.STOPPED),
             of(Workload.TRANSACTIONS, Ending.REBOOTED, Ending.STOPPED),
             of(Workload.COMPACTION, Ending.KILLED, Ending.STOPPED),

@@ -131,7 +131,7 @@ final class HistoryRun {
     captureRegularly();
     List<Command.Assignment> assignments =
         IntStream.range(0, PARTITIONS.size())
-            .mapToObj(index -> new Command.Assignment(index, ASSIGNMENTS.get(index)))
+            .mapToObj(index -> new Command.Assignment(index, replicasOf(index)))
             .toList();
     var topic =
         new Command.NewTopic(
@@ -151,8 +151,17 @@ final class HistoryRun {
     start(broker);
     brokers.awaitComplete();
     for (PartitionId partition : PARTITIONS) {
-      brokers.electPreferred(ASSIGNMENTS.get(partition.index()).getFirst(), partition);
+      brokers.await(
+          "all replicas vote",
+          () ->
+              cluster.node(STALE).image().partition(partition).orElseThrow().votingSets().stream()
+                  .allMatch(it -> it.soleVoter().isEmpty()));
+      brokers.electPreferred(replicasOf(partition.index()).getFirst(), partition);
     }
+  }
+
+  private List<NodeId> replicasOf(int partition) {
+    return history.workload().replicasAmong(ASSIGNMENTS.get(partition));
   }
 
   /** Waits until the victim has deleted more records of a tiered topic than at the last call. */

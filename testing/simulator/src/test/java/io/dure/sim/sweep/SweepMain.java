@@ -18,8 +18,8 @@ public final class SweepMain {
       """
       ./dev sim --sweep [OPTIONS]  applies every single fault to the disk of one broker
         --history TEXT  only histories whose name contains TEXT; a name is WORKLOAD-ENDING
-                        workloads: journaled, flushed, direct, replicated, transactions, compaction,
-                        tiered
+                        workloads: journaled, pair, flushed, direct, replicated, transactions,
+                        compaction, tiered
                         endings: killed, rebooted, idle, stopped, rejoined, diverged
         --file TEXT     only files and directories whose path contains TEXT; % selects the
                         groups of files that are damaged together, such as replica-states%

@@ -68,6 +68,11 @@ class SweepTest {
   }
 
   @Test
+  void olderCopyOfOneOfTwoReplicasLosesAPlannedElection() {
+    assertCasePasses("pair-stopped:restore:.:33");
+  }
+
+  @Test
   void journalIsReplayedAfterLossOfBothMarks() {
     assertCasePasses("journaled-rebooted:delete:%/unflushed");
   }

@@ -1,5 +1,6 @@
 package io.dure.sim.sweep;
 
+import io.dure.base.NodeId;
 import io.dure.durability.DirectLimits;
 import io.dure.runtime.settings.DirectSettings;
 import java.util.List;
@@ -11,6 +12,11 @@ import java.util.TreeMap;
 enum Workload {
   /** Small batches, which are acknowledged from the journal. */
   JOURNALED,
+
+  /**
+   * As {@link #JOURNALED}, on two replicas. The stale broker has none, and is only the third vote.
+   */
+  PAIR,
 
   /** Large batches, which bypass the journal and are flushed in the log. */
   FLUSHED,
@@ -45,7 +51,7 @@ enum Workload {
     all.put("index.interval.bytes", Optional.of("200"));
     Map<String, String> own =
         switch (this) {
-          case JOURNALED, TRANSACTIONS -> Map.of();
+          case JOURNALED, PAIR, TRANSACTIONS -> Map.of();
           case FLUSHED, DIRECT -> Map.of("internal.segment.bytes", "1500");
           case TIERED ->
               Map.of(
@@ -63,6 +69,11 @@ enum Workload {
     return all;
   }
 
+  /** Returns those of the brokers that have a replica. */
+  List<NodeId> replicasAmong(List<NodeId> brokers) {
+    return brokers.stream().filter(it -> this != PAIR || !it.equals(Brokers.STALE)).toList();
+  }
+
   DirectSettings direct() {
     return this == DIRECT
         ? new DirectSettings(16 << 10, 512, 600, new DirectLimits(1, 1))
@@ -73,7 +84,7 @@ enum Workload {
   void write(PartitionWriter writer, int round) {
     String value = "v" + round;
     switch (this) {
-      case JOURNALED, REPLICATED -> {
+      case JOURNALED, PAIR, REPLICATED -> {
         writer.write(PRODUCER, "a", value + ".".repeat(40));
         writer.write(PRODUCER, List.of("b", "c"), value + ".".repeat(20));
       }
