@@ -79,10 +79,25 @@ final class Cluster implements AutoCloseable {
     return this;
   }
 
-  /** Adds variables, as NAME=VALUE, to the environment of Dure brokers. */
+  /** Adds variables, as NAME=VALUE, to the environment of the brokers. */
   Cluster withEnvironment(List<String> variables) {
     environment.addAll(variables);
     return this;
+  }
+
+  /**
+   * Delays every flush of either system. Dure then uses no io_uring, which would avoid the delay.
+   */
+  void withFlushDelay(int ms) throws IOException, InterruptedException {
+    String source = java.lang.System.getenv("DURE_HOME") + "/testing/bench/slow-flush.c";
+    String library = directory.resolve("slow-flush.so").toAbsolutePath().toString();
+    var compiler =
+        new ProcessBuilder(
+            "cc", "-shared", "-fPIC", "-DDELAY_US=" + ms * 1_000, "-o", library, source);
+    if (compiler.inheritIO().start().waitFor() != 0) {
+      throw new IOException("failed to compile " + source);
+    }
+    withEnvironment(List.of("LD_PRELOAD=" + library)).with("-c", "log.io.uring.enable=false");
   }
 
   /** Sets the heap limit of Dure brokers, in the JVM's notation. */
@@ -214,7 +229,8 @@ final class Cluster implements AutoCloseable {
   }
 
   private ProcessBuilder kafkaCommand(int node, Path log) {
-    var command = new ArrayList<>(List.of(java()));
+    var command = new ArrayList<>(environment);
+    command.add(java());
     command.addAll(kafkaFlags);
     Path config = directory.resolve("kafka-" + node + ".properties");
     command.addAll(List.of("-cp", kafkaLib(), "kafka.Kafka", config.toString()));

@@ -62,6 +62,7 @@ final class Compare implements Callable<Integer> {
       description =
           "Workloads to run (default: ${DEFAULT-VALUE}). Also available: readers, which runs a producer with consumer groups; compressed, which"
               + " produces with each codec; queue, keyed and idle-queues, which measure share groups; backlog, which measures producers during a large read;"
+              + " transactions and commits, which commit an offset for each record;"
               + " streams, which moves the tasks of a streams group;"
               + " first-writes, which creates 10,000 partitions and writes to each;"
               + " loops, which compares Dure's event loops;"
@@ -156,6 +157,13 @@ final class Compare implements Callable<Integer> {
 
   @Option(names = "--flush", description = "Make Apache Kafka flush every record, as Dure does.")
   boolean flush;
+
+  @Option(
+      names = "--flush-delay-ms",
+      paramLabel = "MS",
+      description =
+          "Delay every flush of the brokers, as on a network volume. Requires a C compiler.")
+  int flushDelayMs;
 
   @Option(
       names = "--tls",
@@ -263,6 +271,9 @@ final class Compare implements Callable<Integer> {
     var cluster = new Cluster(program, count, dir, flush, security, home);
     if (system.equals(REPLICATED)) {
       cluster.with("-c", "durability=replicated");
+    }
+    if (flushDelayMs > 0) {
+      cluster.withFlushDelay(flushDelayMs);
     }
     heap.ifPresent(cluster::withHeap);
     loops.ifPresent(number -> cluster.with("-c", "num.network.threads=" + number));

@@ -26,6 +26,8 @@ record Row(String what, String name, Step before, Load load, Step after) {
             "produce",
             "consume",
             "readers",
+            "transactions",
+            "commits",
             "queue",
             "loops")
         .contains(what);

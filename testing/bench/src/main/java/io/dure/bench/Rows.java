@@ -64,6 +64,7 @@ record Rows(
             "latency",
             "end to end, 5000/s to 300 partitions",
             each -> each.loads().endToEnd("paced-300", 300, 5_000, seconds)));
+    commits(rows);
     encoded(rows);
     for (String codec : List.of("lz4", "zstd", "snappy", "gzip")) {
       compressed(rows, codec);
@@ -187,6 +188,26 @@ record Rows(
         each ->
             new Failures(each.cluster()).failover("failover-" + turn.getAsInt(), how, isController),
         each -> each.cluster().clients().deleteTopic("failover-" + turn.getAsInt()));
+  }
+
+  private void commits(List<Row> rows) {
+    Function<Subject, CommitLoads> loads =
+        each -> new CommitLoads(each.cluster(), "commits-" + turn.getAsInt(), seconds);
+    Step delete = each -> each.cluster().clients().deleteTopic(loads.apply(each).name());
+    rows.add(
+        new Row(
+            "transactions",
+            "sequential transactions with offsets",
+            _ -> {},
+            each -> loads.apply(each).transactions(),
+            delete));
+    rows.add(
+        new Row(
+            "commits",
+            CommitLoads.COMMITS_PER_SECOND + " asynchronous offset commits/s",
+            _ -> {},
+            each -> loads.apply(each).asynchronousCommits(),
+            delete));
   }
 
   private void readers(List<Row> rows) {
