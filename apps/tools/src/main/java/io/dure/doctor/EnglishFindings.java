@@ -357,9 +357,14 @@ final class EnglishFindings {
           new FindingText(
               "Broker {broker} is using {percent}% of the {mib} MiB of heap reserved for"
                   + " {share}. Requests that need more are rejected ({rejections} since startup).",
-              "Delete unused groups, topics, or ACLs, and check for a client that keeps"
-                  + " creating group IDs or transactional IDs. Otherwise, increase the heap of"
-                  + " every broker with -Xmx in DURE_JVM_OPTS: see docs/sizing.md.");
+              "docs/sizing.md explains what uses the budget for {share}, and how to free it."
+                  + " Otherwise, increase the heap of every broker with -Xmx in DURE_JVM_OPTS.");
+      case MEMORY_FILLED_BY ->
+          new FindingText(
+              "The budget for {share} is nearly full in a coordinator of broker {broker}. The largest"
+                  + " application has {count} {count:ID|IDs} like \"{prefix}*\", using {kib} KiB.",
+              "Make this application reuse its IDs. The broker removes abandoned IDs when it needs"
+                  + " their memory, unless they have committed offsets: see docs/sizing.md.");
       case TOO_MANY_SEGMENTS ->
           new FindingText(
               "Broker {broker} has so many segments that it is using {percent}% of the {mib} MiB of heap reserved for {share}.",

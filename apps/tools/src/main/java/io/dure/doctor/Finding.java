@@ -79,6 +79,7 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     OPEN_TO_ALL,
     CLIENT_THROTTLED,
     MEMORY_NEARLY_FULL,
+    MEMORY_FILLED_BY,
     MEMORY_BUSY,
     TOO_MANY_SEGMENTS,
     COMPACTION_FAILED,

@@ -317,9 +317,14 @@ final class KoreanFindings {
               "{broker}번 브로커가 {share}에 배정된 힙 {mib} MiB 중"
                   + " {percent}%를 사용합니다. 메모리가 더 필요한 요청은 거부됩니다(시작 후"
                   + " {rejections}건).",
-              "더 이상 필요 없는 그룹, 토픽, ACL을 삭제하고, 그룹 ID나 트랜잭션 ID를 계속"
-                  + " 만드는 클라이언트가 있는지 확인하세요. 그래도 부족하면 DURE_JVM_OPTS의"
-                  + " -Xmx로 모든 브로커의 힙을 늘리세요. docs/sizing.md를 참고하세요.");
+              "{share}에 배정된 메모리의 용도와 확보 방법은 docs/sizing.md를 참고하세요."
+                  + " 그래도 부족하면 DURE_JVM_OPTS의 -Xmx로 모든 브로커의 힙을 늘리세요.");
+      case MEMORY_FILLED_BY ->
+          new FindingText(
+              "{broker}번 브로커의 코디네이터에서 {share}에 배정된 메모리가 거의 찼습니다."
+                  + " 가장 큰 애플리케이션은 \"{prefix}*\" 형태의 ID {count}개로 {kib} KiB를 사용합니다.",
+              "이 애플리케이션이 ID를 재사용하게 하세요. 메모리가 필요하면 브로커가 방치된 ID를 제거하지만,"
+                  + " 커밋된 오프셋이 있는 ID는 유지합니다. docs/sizing.md를 참고하세요.");
       case TOO_MANY_SEGMENTS ->
           new FindingText(
               "{broker}번 브로커의 세그먼트가 너무 많아 {share}에 배정된 힙 {mib} MiB 중 {percent}%를 사용합니다.",

@@ -2,6 +2,7 @@ package io.dure.doctor;
 
 import io.dure.doctor.Finding.Code;
 import io.dure.doctor.Finding.Severity;
+import io.dure.memory.Applications;
 import io.dure.memory.Budget;
 import io.dure.memory.MemoryUse;
 import java.util.ArrayList;
@@ -39,9 +40,26 @@ final class MemoryCheck {
             if (full || rejected) {
               findings.add(finding(broker, use, percent));
             }
+            use.largest().ifPresent(it -> findings.add(filledBy(broker, use.budget(), it)));
           }
         });
     return findings;
+  }
+
+  private static Finding filledBy(int broker, Budget budget, Applications.Usage application) {
+    return Finding.of(
+        Code.MEMORY_FILLED_BY,
+        Severity.LOW,
+        "broker",
+        String.valueOf(broker),
+        "share",
+        budget.label(),
+        "prefix",
+        application.prefix().replaceAll("\\p{Cc}", "?"),
+        "count",
+        String.valueOf(application.ids()),
+        "kib",
+        String.valueOf(application.bytes() >> 10));
   }
 
   private static Finding finding(int broker, MemoryUse use, long percent) {

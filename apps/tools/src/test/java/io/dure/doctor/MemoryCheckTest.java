@@ -2,10 +2,12 @@ package io.dure.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.memory.Applications;
 import io.dure.memory.Budget;
 import io.dure.memory.MemoryUse;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests the findings about memory budgets. */
@@ -53,5 +55,17 @@ class MemoryCheckTest {
     assertThat(findings(Budget.INDEXES, 95))
         .map(Finding::code)
         .containsExactly(Finding.Code.TOO_MANY_SEGMENTS);
+  }
+
+  @Test
+  void applicationThatFillsABudgetIsNamed() {
+    var largest = Optional.of(new Applications.Usage("sink-", 900, 4_096));
+    var use = new MemoryUse(Budget.TRANSACTIONS, 100, 85, 0, 5, largest);
+
+    assertThat(MemoryCheck.of(Map.of(2, List.of(use))))
+        .map(FindingTexts.ENGLISH::description)
+        .singleElement()
+        .asString()
+        .contains("transactions", "900 IDs like \"sink-*\"");
   }
 }

@@ -87,6 +87,7 @@ public record StartupSettings(
   TxnSettings transactions() {
     return TxnSettings.DEFAULTS.with(
         values.get(CoordinatorKeys.TRANSACTION_MAX_TIMEOUT_MS),
+        values.get(CoordinatorKeys.TRANSACTION_TIMEOUT_SLACK_MS),
         values.get(CoordinatorKeys.TRANSACTIONAL_ID_EXPIRATION_MS),
         values.get(CoordinatorKeys.TRANSACTIONAL_ID_CHECK_MS));
   }

@@ -40,6 +40,7 @@ public final class GroupShard {
   private final OffsetCopies offsetCopies;
   private final GroupAdminRules groupAdminRules;
   private final OffsetExpiry offsetExpiry;
+  private final AbandonedGroups abandonedGroups;
   private final Rebalance rebalance;
   private long nextExpiryMs = Long.MAX_VALUE;
 
@@ -72,6 +73,7 @@ public final class GroupShard {
     streams = new StreamsGroups(table, settings, memory);
     groupAdminRules = new GroupAdminRules(table, shares, streams);
     offsetExpiry = new OffsetExpiry(table, settings, groupClusterView);
+    abandonedGroups = new AbandonedGroups(table, memory, settings.maxGroups());
   }
 
   /**
@@ -229,6 +231,7 @@ public final class GroupShard {
     var decision = new GroupDecisionBuilder(table, now);
     onTime(decision);
     consumers.refreshTopics(decision);
+    abandonedGroups.check(decision);
     if (now.nowMs() >= nextExpiryMs) {
       nextExpiryMs = now.nowMs() + settings.expiryCheckMs();
       if (now.wallIsPlausible()) {

@@ -13,25 +13,26 @@ import java.util.Set;
  */
 final class AddPartitionsRules {
   private final TxnSettings settings;
+  private final TxnAdmission admission;
 
-  AddPartitionsRules(TxnSettings settings) {
+  AddPartitionsRules(TxnSettings settings, TxnAdmission admission) {
+    this.admission = admission;
     this.settings = settings;
   }
 
   TxnRuleResult add(TxnCommand.Add add, TxnDecisionBuilder turn) {
     Optional<Transaction> known = turn.find(add.transactionalId());
+    if (add.clientVersion() >= Transaction.VERSION_2
+        && known.filter(it -> it.hasTimedOut(add.producer())).isPresent()) {
+      return respond(add.partitions(), TxnResponse.TIMED_OUT);
+    }
     WireError error = checkProducer(known, add.producer());
     if (error != WireError.NONE) {
       return respond(add.partitions(), error);
     }
     Transaction current = known.orElseThrow();
     if (current.state().isEnding()) {
-      // In version 2 the request is sent by a partition leader, which holds a verification guard.
-      // The previous transaction's marker invalidates the guard, so the leader must retry after the
-      // marker and the request must not wait.
-      return add.clientVersion() >= Transaction.VERSION_2
-          ? respond(add.partitions(), WireError.CONCURRENT_TRANSACTIONS)
-          : new TxnRuleResult.Deferred();
+      return new TxnRuleResult.Deferred();
     }
     if (current.state() == TransactionState.ONGOING
         && current.partitions().containsAll(add.partitions())) {
@@ -39,7 +40,8 @@ final class AddPartitionsRules {
     }
     Set<NamedPartition> all = new HashSet<>(current.partitions());
     all.addAll(add.partitions());
-    if (all.size() > settings.maxPartitions() || !turn.admit(add.transactionalId(), all)) {
+    if (all.size() > settings.maxPartitions()
+        || !admission.admit(add.transactionalId(), all, turn)) {
       // Older clients do not support TRANSACTION_ABORTABLE, which causes a client to abort and
       // continue.
       return respond(
@@ -62,7 +64,7 @@ final class AddPartitionsRules {
     }
     Transaction current = known.orElseThrow();
     if (current.state().isEnding()) {
-      return respond(verify.partitions(), WireError.CONCURRENT_TRANSACTIONS);
+      return new TxnRuleResult.Deferred();
     }
     Map<NamedPartition, WireError> errors = new HashMap<>();
     for (NamedPartition each : verify.partitions()) {

@@ -98,14 +98,10 @@ final class EndTxnRules {
     };
   }
 
-  /**
-   * Returns the error for a request with the opposite outcome. A commit after the timeout is
-   * fenced, because the coordinator aborted the transaction on the producer's behalf.
-   */
+  /** Returns the error for a request with the opposite outcome. */
   private static TxnRuleResult otherOutcome(TxnCommand.End end, Transaction current) {
-    return end.commit() && current.exceededTimeout()
-        ? fenced()
-        : rejected(WireError.INVALID_TXN_STATE);
+    return rejected(
+        current.hasTimedOut(end.producer()) ? TxnResponse.TIMED_OUT : WireError.INVALID_TXN_STATE);
   }
 
   private static TxnRuleResult conclude(

@@ -11,8 +11,10 @@ import java.util.Set;
  */
 final class InitProducerIdRules {
   private final TxnSettings settings;
+  private final TxnAdmission admission;
 
-  InitProducerIdRules(TxnSettings settings) {
+  InitProducerIdRules(TxnSettings settings, TxnAdmission admission) {
+    this.admission = admission;
     this.settings = settings;
   }
 
@@ -36,7 +38,7 @@ final class InitProducerIdRules {
   }
 
   private TxnRuleResult first(TxnCommand.Init init, TxnDecisionBuilder turn) {
-    if (turn.idCount() >= settings.maxIds() || !turn.admit(init.transactionalId(), Set.of())) {
+    if (!admission.admit(init.transactionalId(), Set.of(), turn)) {
       return rejected(WireError.POLICY_VIOLATION);
     }
     if (init.freshId().isEmpty()) {

@@ -87,9 +87,29 @@ public record Transaction(
     return startMs + timeoutMs;
   }
 
-  /** Returns whether the last transition occurred after the transaction timed out. */
-  boolean exceededTimeout() {
-    return updateMs >= expiryMs();
+  /**
+   * Returns whether the producer's transaction was aborted after its timeout, and no other producer
+   * has taken the transactional ID since.
+   */
+  boolean hasTimedOut(ProducerRef producer) {
+    return (state == TransactionState.PREPARE_ABORT || state == TransactionState.COMPLETE_ABORT)
+        && updateMs >= expiryMs()
+        && producerId == producer.id()
+        && epoch == producer.epoch() + 1
+        && !isOrphaned();
+  }
+
+  boolean isIdle() {
+    return state != TransactionState.ONGOING && !state.isEnding();
+  }
+
+  /**
+   * Returns whether the epoch proves a second producer or transaction. The transactions of older
+   * clients do not change it.
+   */
+  boolean isReused() {
+    return epoch > (clientVersion >= VERSION_2 ? 1 : 0)
+        || (previousProducerId != NO_ID && previousProducerId != producerId);
   }
 
   // ---- producer initialization

@@ -2,11 +2,9 @@ package io.dure.txn;
 
 import io.dure.base.Moment;
 import io.dure.coordinator.Decision;
-import io.dure.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** Builds one {@link Decision}, and applies its records as they are added. */
 final class TxnDecisionBuilder {
@@ -31,22 +29,6 @@ final class TxnDecisionBuilder {
 
   Optional<Transaction> find(String transactionalId) {
     return table.find(transactionalId);
-  }
-
-  /**
-   * Returns whether there is enough memory for the transactional ID with the given partitions, and
-   * counts a rejection if not.
-   */
-  boolean admit(String transactionalId, Set<NamedPartition> partitions) {
-    MemoryBudget memory = table.memory();
-    long bytes = TxnSize.of(transactionalId, partitions);
-    return memory.admit(
-        find(transactionalId).isEmpty() ? MemoryBudget.Growth.NEW : memory.stepOf(bytes),
-        bytes - table.sizeBytes(transactionalId));
-  }
-
-  int idCount() {
-    return table.size();
   }
 
   /** Adds and applies a record, so that later steps of this decision see its effect. */

@@ -10,6 +10,13 @@ import java.util.Optional;
 
 /** A shard's response to a command. */
 public sealed interface TxnResponse {
+  /**
+   * The error for a transaction of version 2 that has timed out, whereas PRODUCER_FENCED means that
+   * the producer was replaced. The handlers translate it for their client. A partition leader of
+   * release 0.3.0 passes it on, which every client understands.
+   */
+  WireError TIMED_OUT = WireError.INVALID_PRODUCER_EPOCH;
+
   /** The producer ID and epoch to use, or {@link ProducerRef#NONE} on error. */
   record ProducerResult(WireError error, ProducerRef producer) implements TxnResponse {
     static ProducerResult rejected(WireError error) {

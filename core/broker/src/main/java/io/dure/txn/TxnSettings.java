@@ -4,6 +4,7 @@ package io.dure.txn;
  * Transaction settings and limits.
  *
  * @param maxTimeoutMs the maximum timeout that a producer may request (inclusive)
+ * @param timeoutSlackMs how long a transaction may exceed its timeout before it is aborted
  * @param expirationMs how long an unused transactional ID is retained
  * @param expiryCheckMs the interval at which expired IDs are removed
  * @param maxWaitMs how long a request waits for the previous transaction to complete before the
@@ -13,16 +14,24 @@ package io.dure.txn;
  */
 public record TxnSettings(
     int maxTimeoutMs,
+    long timeoutSlackMs,
     long expirationMs,
     long expiryCheckMs,
     long maxWaitMs,
     int maxIds,
     int maxPartitions) {
   public static final TxnSettings DEFAULTS =
-      new TxnSettings(900_000, 7L * 24 * 3_600_000, 600_000, 100, 100_000, 20_000);
+      new TxnSettings(900_000, 10_000, 7L * 24 * 3_600_000, 600_000, 1_000, 100_000, 20_000);
 
-  public TxnSettings with(int newMaxTimeoutMs, long newExpirationMs, long newExpiryCheckMs) {
+  public TxnSettings with(
+      int newMaxTimeoutMs, long newTimeoutSlackMs, long newExpirationMs, long newExpiryCheckMs) {
     return new TxnSettings(
-        newMaxTimeoutMs, newExpirationMs, newExpiryCheckMs, maxWaitMs, maxIds, maxPartitions);
+        newMaxTimeoutMs,
+        newTimeoutSlackMs,
+        newExpirationMs,
+        newExpiryCheckMs,
+        maxWaitMs,
+        maxIds,
+        maxPartitions);
   }
 }

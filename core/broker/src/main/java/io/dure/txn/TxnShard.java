@@ -23,6 +23,7 @@ public final class TxnShard {
   private final TxnSettings settings;
   private final TxnTable table;
   private final DelayedTxnRequests delayedTxnRequests = new DelayedTxnRequests();
+  private final TxnAdmission admission;
   private final InitProducerIdRules initProducerIdRules;
   private final AddPartitionsRules addPartitionsRules;
   private Optional<CommitHold> hold = Optional.empty();
@@ -34,10 +35,11 @@ public final class TxnShard {
   }
 
   public TxnShard(TxnSettings settings, MemoryBudget memory) {
-    this.table = new TxnTable(memory);
+    this.table = new TxnTable(memory, settings.timeoutSlackMs());
+    this.admission = new TxnAdmission(settings, table);
     this.settings = settings;
-    this.initProducerIdRules = new InitProducerIdRules(settings);
-    this.addPartitionsRules = new AddPartitionsRules(settings);
+    this.initProducerIdRules = new InitProducerIdRules(settings, admission);
+    this.addPartitionsRules = new AddPartitionsRules(settings, admission);
   }
 
   /**
@@ -135,9 +137,11 @@ public final class TxnShard {
   /** Returns the error that causes clients to retry promptly and indefinitely. */
   private static TxnResponse concurrent(TxnCommand command) {
     WireError error = WireError.CONCURRENT_TRANSACTIONS;
-    return command instanceof TxnCommand.Add add
-        ? TxnResponse.Partitions.all(add.partitions(), error)
-        : TxnResponse.ProducerResult.rejected(error);
+    return switch (command) {
+      case TxnCommand.Add add -> TxnResponse.Partitions.all(add.partitions(), error);
+      case TxnCommand.Verify verify -> TxnResponse.Partitions.all(verify.partitions(), error);
+      default -> TxnResponse.ProducerResult.rejected(error);
+    };
   }
 
   /**
@@ -175,6 +179,7 @@ public final class TxnShard {
       nextExpiryMs = now.nowMs() + settings.expiryCheckMs();
       if (now.wallIsPlausible()) {
         expire(turn);
+        admission.onExpiry();
       }
     }
     return turn.done();
@@ -182,12 +187,8 @@ public final class TxnShard {
 
   private void expire(TxnDecisionBuilder turn) {
     for (TxnResponse.Entry each : table.all()) {
-      boolean idle =
-          switch (each.transaction().state()) {
-            case EMPTY, COMPLETE_COMMIT, COMPLETE_ABORT -> true;
-            case ONGOING, PREPARE_COMMIT, PREPARE_ABORT -> false;
-          };
-      if (idle && each.transaction().updateMs() + settings.expirationMs() <= turn.wallMs()) {
+      if (each.transaction().isIdle()
+          && each.transaction().updateMs() + settings.expirationMs() <= turn.wallMs()) {
         turn.forget(each.transactionalId());
       }
     }

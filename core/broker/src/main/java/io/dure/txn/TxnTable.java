@@ -27,8 +27,10 @@ final class TxnTable {
       new TreeSet<>(Comparator.comparingLong(Alarm::atMs).thenComparing(Alarm::transactionalId));
 
   private final MemoryBudget memory;
+  private final long timeoutSlackMs;
 
-  TxnTable(MemoryBudget memory) {
+  TxnTable(MemoryBudget memory, long timeoutSlackMs) {
+    this.timeoutSlackMs = timeoutSlackMs;
     this.memory = memory;
   }
 
@@ -79,7 +81,7 @@ final class TxnTable {
         alarmsInOrder.remove(alarm);
       }
     } else if (!alarms.containsKey(id)) {
-      setAlarm(id, nowMs + ongoing.get().timeoutMs());
+      setAlarm(id, nowMs + ongoing.get().timeoutMs() + timeoutSlackMs);
     }
   }
 
@@ -87,10 +89,10 @@ final class TxnTable {
   void startTimeouts(Moment now) {
     transactions.forEach((id, transaction) -> {
       if (isOngoing(transaction)) {
-        long timeoutMs = transaction.timeoutMs();
+        long timeoutMs = transaction.timeoutMs() + timeoutSlackMs;
         long leftMs =
             now.wallIsPlausible()
-                ? Math.clamp(transaction.expiryMs() - now.wallMs(), 0, timeoutMs)
+                ? Math.clamp(transaction.expiryMs() + timeoutSlackMs - now.wallMs(), 0, timeoutMs)
                 : timeoutMs;
         setAlarm(id, now.nowMs() + leftMs);
       }

@@ -36,6 +36,9 @@ final class FakeOffsetsLog implements LedPartition {
 
   Optional<WireError> rejecting = Optional.empty();
 
+  /** The results of the next preparations. */
+  final List<Preparation> preparations = new ArrayList<>();
+
   FakeOffsetsLog(FakeLoop loop) {
     this.loop = loop;
   }
@@ -102,6 +105,9 @@ final class FakeOffsetsLog implements LedPartition {
 
   @Override
   public Preparation prepareTransactional(long producerId, short producerEpoch) {
+    if (!preparations.isEmpty()) {
+      return preparations.removeFirst();
+    }
     return new Preparation.NeedsVerification(new VerificationGuard(0, end));
   }
 

@@ -226,7 +226,7 @@ class TxnHostingTest {
     resultOf(new TxnCommand.Add(ID, producer, Set.of(PART), (short) 2));
     advance(30_000);
     wallAheadMs = Duration.ofDays(days).toMillis();
-    advance(29_900);
+    advance(39_900);
     assertThat(state()).isEqualTo(TransactionState.ONGOING);
 
     advance(200);

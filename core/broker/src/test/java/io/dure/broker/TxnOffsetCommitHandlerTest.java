@@ -16,7 +16,9 @@ import io.dure.group.GroupSettings;
 import io.dure.log.format.TxnMarker;
 import io.dure.memory.MemoryBudgets;
 import io.dure.runtime.loop.Loop;
+import io.dure.runtime.partition.api.Partitions;
 import io.dure.txn.NamedPartition;
+import io.dure.txn.TxnResponse;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,6 +40,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -84,6 +87,7 @@ class TxnOffsetCommitHandlerTest {
   private final OffsetFetchHandler fetch = new OffsetFetchHandler(cluster, groups);
   private final FakeOffsetsLog log = new FakeOffsetsLog(loop);
   private TopicId read = TopicId.ZERO;
+  private String clientId = "test";
   private PartitionId partition = PartitionId.METADATA;
 
   private Clock clock() {
@@ -132,7 +136,7 @@ class TxnOffsetCommitHandlerTest {
 
   private WireError answer(int version, TxnOffsetCommitRequestData request) {
     var reply = new FakeReply<TxnOffsetCommitResponseData>(ApiKeys.TXN_OFFSET_COMMIT, version);
-    commit.handle(request, cluster.request(version), reply);
+    commit.handle(request, cluster.request(version, clientId), reply);
     loop.turn();
     return WireError.of(reply.get().topics().getFirst().partitions().getFirst().errorCode());
   }
@@ -280,5 +284,32 @@ class TxnOffsetCommitHandlerTest {
 
     end(true);
     assertThat(fetched(true).committedOffset()).isEqualTo(42);
+  }
+
+  @Test
+  void commitWaitsForThePreviousMarker() {
+    log.preparations.add(
+        new Partitions.Preparation.Rejected(
+            WireError.CONCURRENT_TRANSACTIONS, "", Optional.empty()));
+
+    assertThat(answer(5, request(5, 0, 42))).isEqualTo(WireError.NONE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "producer-1, TRANSACTION_ABORTABLE",
+    "app-StreamThread-1-producer, INVALID_PRODUCER_EPOCH"
+  })
+  void timeoutThatOvertakesTheCommitIsReportedSoThatTheClientRecovers(
+      String client, WireError expected) {
+    clientId = client;
+    log.preparations.add(new Partitions.Preparation.Open());
+    log.rejecting = Optional.of(WireError.INVALID_PRODUCER_EPOCH);
+    log.preparations.add(
+        new Partitions.Preparation.Rejected(
+            WireError.INVALID_PRODUCER_EPOCH, "", Optional.empty()));
+    verifier.response = TxnResponse.TIMED_OUT;
+
+    assertThat(answer(5, request(5, 0, 42))).isEqualTo(expected);
   }
 }

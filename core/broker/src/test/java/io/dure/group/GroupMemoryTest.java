@@ -162,4 +162,32 @@ class GroupMemoryTest {
     assertThat(large.commit("i".repeat(30_000), 1_000, ""))
         .isEqualTo(WireError.INVALID_COMMIT_OFFSET_SIZE);
   }
+
+  @Test
+  void applicationThatFillsTheShardLeavesRoomForOthers() {
+    fillWithGroups();
+    shard.advanceTime(100);
+
+    assertThat(shard.commit("flood99999", 1, "")).isEqualTo(WireError.POLICY_VIOLATION);
+    assertThat(shard.commit("billing", 5, "")).isEqualTo(WireError.NONE);
+    assertThat(shard.join("shipping", "", false, 100).error()).isEqualTo(WireError.NONE);
+    assertThat(shard.memory.evictions()).isZero();
+  }
+
+  @Test
+  void fullShardDeletesOnlyGroupsWithoutMembersAndOffsets() {
+    shard.createTopics(1, List.of("t"));
+    subscribe("active", "a", 0, "t");
+    subscribe("abandoned", "a", 0, "t");
+    subscribe("abandoned", "a", -1, "t");
+    shard.advanceTime(100);
+    assertThat(shard.memory.evictions()).isZero();
+    fillWithGroups();
+    long used = shard.memory.usedBytes();
+
+    shard.advanceTime(100);
+
+    assertThat(shard.memory.evictions()).isOne();
+    assertThat(shard.memory.usedBytes()).isLessThan(used);
+  }
 }

@@ -13,10 +13,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Verifies that a shard rejects growth beyond its memory allowance while existing transactional IDs
- * keep working.
+ * Verifies that a shard evicts abandoned IDs and then rejects growth, while the other transactional
+ * IDs keep working.
  */
 class TxnMemoryTest {
   private static final int LIMIT = 50_000;
@@ -26,8 +28,10 @@ class TxnMemoryTest {
   private MemoryBudget memory = new MemoryBudget(LIMIT);
   private TxnShard shard = new TxnShard(TxnSettings.DEFAULTS, memory);
 
+  private Moment now = NOW;
+
   private TxnResponse execute(TxnCommand command) {
-    var decision = shard.decide(1, command, NOW);
+    var decision = shard.decide(1, command, now);
     log.addAll(decision.records());
     return decision.replies().getFirst().response();
   }
@@ -48,15 +52,89 @@ class TxnMemoryTest {
 
   private void fill() {
     for (int i = 0; i < 1_000; i++) {
-      assertThat(init("id" + i).error()).isIn(WireError.NONE, WireError.POLICY_VIOLATION);
+      init("id" + i);
+      init("id" + i);
     }
+  }
+
+  /** Commits one transaction with a new producer, and returns the request for the commit. */
+  private TxnCommand transact(String id) {
+    TxnResponse.ProducerResult given = init(id);
+    assertThat(given.error()).isEqualTo(WireError.NONE);
+    execute(
+        new TxnCommand.Add(id, given.producer(), Set.of(new NamedPartition("t", 0)), (short) 2));
+    var commit = new TxnCommand.End(id, given.producer(), true, true, OptionalLong.empty());
+    var next = (TxnResponse.ProducerResult) execute(commit);
+    log.addAll(shard.decide(1, new TxnCommand.MarkersWritten(id, next.producer()), now).records());
+    return commit;
+  }
+
+  private WireError errorOf(TxnCommand commit) {
+    return ((TxnResponse.ProducerResult) execute(commit)).error();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void endlessNewIdsSpareQuietApplicationsOpenTransactionsAndLatestCommits(boolean limitsCount) {
+    if (limitsCount) {
+      shard = new TxnShard(new TxnSettings(60_000, 0, 1, 1, 100, 200, 100));
+    }
+    TxnCommand quiet = transact("quiet");
+    add("running-0-0", 1);
+    List<TxnCommand> stopped =
+        IntStream.range(0, 1_000).mapToObj(i -> transact("stopped-0-" + i)).toList();
+
+    List<TxnCommand> running =
+        IntStream.range(1, 3_000).mapToObj(i -> transact("running-0-" + i)).toList();
+
+    assertThat(List.of(quiet, stopped.getLast(), running.getLast()))
+        .map(this::errorOf)
+        .containsOnly(WireError.NONE);
+    assertThat(errorOf(running.getFirst())).isEqualTo(WireError.INVALID_PRODUCER_ID_MAPPING);
+    assertThat(log).doesNotContain(new TxnRecord.Forgotten("running-0-0"));
+  }
+
+  @Test
+  void idsWithoutCommonPrefixAreEvictedBeforeReusedOnes() {
+    transact("quiet");
+    TxnCommand quiet = transact("quiet");
+    now = new Moment(NOW.nowMs(), NOW.wallMs() + TxnAdmission.REUSED_IDLE_MS);
+
+    IntStream.range(0, 2_000).forEach(i -> transact("x" + i + "x"));
+
+    assertThat(errorOf(quiet)).isEqualTo(WireError.NONE);
+  }
+
+  @Test
+  void reusedIdsAreEvictedOnlyWhenIdle() {
+    fill();
+    assertThat(memory.evictions()).isZero();
+
+    now = new Moment(NOW.nowMs() + 1_000, NOW.wallMs() + TxnAdmission.REUSED_IDLE_MS);
+
+    assertThat(init("id1000").error()).isEqualTo(WireError.NONE);
+  }
+
+  @Test
+  void openTransactionsOfOneApplicationLeaveRoomForAnother() {
+    IntStream.range(0, 1_000).forEach(i -> add("id" + i, 1));
+
+    assertThat(init("id1000").error()).isEqualTo(WireError.POLICY_VIOLATION);
+    assertThat(errorOf(transact("another"))).isEqualTo(WireError.NONE);
+  }
+
+  @Test
+  void abandonedIdsMakeRoomForALargeTransaction() {
+    IntStream.range(0, 1_000).forEach(i -> transact("id" + i));
+
+    assertThat(add("large", 500)).isEqualTo(WireError.NONE);
   }
 
   @Test
   void newIdsAreRejectedAndExistingOnesContinue() {
     fill();
 
-    assertThat(init("another-id").error()).isEqualTo(WireError.POLICY_VIOLATION);
+    assertThat(init("id1000").error()).isEqualTo(WireError.POLICY_VIOLATION);
     assertThat(add("id0", 1_000)).isEqualTo(WireError.POLICY_VIOLATION);
     assertThat(add("id1", 20)).isEqualTo(WireError.NONE);
     assertThat(memory.usedBytes()).isBetween(LIMIT * 3L / 4, (long) LIMIT);

@@ -427,7 +427,7 @@ class TxnShardTest {
     end(producer, true, false);
     long adding = submit(new TxnCommand.Add(ID, producer, Set.of(B), (short) 0));
     assertThat(answer(adding)).isEmpty();
-    advance(200);
+    advance(TxnSettings.DEFAULTS.maxWaitMs());
 
     assertThat(answer(adding))
         .contains(TxnResponse.Partitions.all(Set.of(B), WireError.CONCURRENT_TRANSACTIONS));
@@ -436,28 +436,35 @@ class TxnShardTest {
   }
 
   @Test
-  void addPartitionsV2FailsImmediatelyWhileMarkersArePending() {
+  void addPartitionsV2WaitsForPendingMarkers() {
     ProducerRef producer = begin();
     add(producer, 2, A);
     ProducerRef next = end(producer, true, true).producer();
 
-    assertThat(add(next, 2, B)).isEqualTo(WireError.CONCURRENT_TRANSACTIONS);
+    long adding = submit(new TxnCommand.Add(ID, next, Set.of(B), (short) 2));
+    assertThat(answer(adding)).isEmpty();
+    markersWritten();
+
+    assertThat(answer(adding)).contains(TxnResponse.Partitions.all(Set.of(B), WireError.NONE));
   }
 
   @Test
   void timedOutTransactionIsAbortedAfterFailover() {
     ProducerRef producer = begin();
     add(producer, 2, A);
-    advance(59_000);
+    advance(68_000);
     failOver();
+    advance(1_000);
     assertThat(described().state()).isEqualTo(TransactionState.ONGOING);
     advance(1_100);
 
     assertThat(described().state()).isEqualTo(TransactionState.PREPARE_ABORT);
     assertThat(markerRequests.getFirst().producer().epoch()).isGreaterThan(producer.epoch());
     markersWritten();
-    assertThat(end(producer, true, true).error()).isEqualTo(WireError.PRODUCER_FENCED);
+    assertThat(end(producer, true, true).error()).isEqualTo(TxnResponse.TIMED_OUT);
     assertThat(begin()).isEqualTo(after(producer, 2));
+    assertThat(end(producer, true, true).error()).isEqualTo(WireError.PRODUCER_FENCED);
+    assertThat(add(producer, 2, A)).isEqualTo(WireError.PRODUCER_FENCED);
   }
 
   @ParameterizedTest
@@ -465,11 +472,13 @@ class TxnShardTest {
   void producerCanAbortAndContinueAfterTransactionTimeout(boolean beforeTheMarkers) {
     ProducerRef producer = begin();
     add(producer, 2, A);
-    advance(60_100);
+    advance(70_100);
     if (!beforeTheMarkers) {
       markersWritten();
     }
-    assertThat(end(producer, true, true).error()).isEqualTo(WireError.PRODUCER_FENCED);
+    assertThat(end(producer, true, true).error()).isEqualTo(TxnResponse.TIMED_OUT);
+    assertThat(add(producer, 2, B)).isEqualTo(TxnResponse.TIMED_OUT);
+    assertThat(add(producer, 0, B)).isEqualTo(WireError.PRODUCER_FENCED);
     long aborting = submit(endOf(producer, false, true));
     long initializing = submit(init(Optional.of(producer)));
     markersWritten();
@@ -488,7 +497,7 @@ class TxnShardTest {
       producer = end(producer, false, true).producer();
     }
     add(producer, 2, A);
-    advance(60_100);
+    advance(70_100);
     markersWritten();
 
     assertThat(end(producer, false, true).error()).isEqualTo(WireError.PRODUCER_FENCED);
@@ -545,7 +554,7 @@ class TxnShardTest {
     assertThat(next.id()).isNotEqualTo(producer.id());
     assertThat(next.epoch()).isZero();
     assertThat(markerRequests.getFirst().producer()).isEqualTo(after(producer, 1));
-    assertThat(add(next, 2, A)).isEqualTo(WireError.CONCURRENT_TRANSACTIONS);
+    assertThat(answer(submit(new TxnCommand.Add(ID, next, Set.of(A), (short) 2)))).isEmpty();
     failOver();
     markersWritten();
 

@@ -101,6 +101,12 @@ public final class CoordinatorKeys {
           .text(
               "The time after which an inactive producer without an open transaction"
                   + " expires. Checked at least every ten minutes.");
+  public static final Setting<Integer> TRANSACTION_TIMEOUT_SLACK_MS =
+      KEYS.node(
+              "transaction.abort.timed.out.transaction.cleanup.interval.ms",
+              int32(1).in("ms"),
+              10_000)
+          .text("The time by which a transaction may exceed its timeout before it is aborted.");
   public static final Setting<Integer> TRANSACTIONAL_ID_EXPIRATION_MS =
       KEYS.node("transactional.id.expiration.ms", int32(1).in("ms"), 7 * 24 * 3_600_000)
           .text("The time after which an unused transactional ID expires.");

@@ -15,7 +15,7 @@ public enum Budget {
   /** The share-partitions of which this broker is the leader, and their pending records. */
   QUEUES(6, true, "Use fewer share groups or partitions, add brokers"),
   /** Transactional IDs and their transactions. */
-  TRANSACTIONS(4, true, "Reuse transactional IDs, lower transactional.id.expiration.ms"),
+  TRANSACTIONS(4, true, "Use fewer transactional IDs at a time"),
   /** Incremental fetch sessions and share sessions. */
   FETCH_SESSIONS(3, true, "Close unused consumers"),
   /** Records that were fetched from the source of a mirror and are not yet committed. */

@@ -1,5 +1,8 @@
 package io.dure.memory;
 
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +20,8 @@ public final class MemoryBudget {
   public enum Growth {
     /** A new entity, such as a group: accepted up to 14/16 of the limit. */
     NEW,
+    /** A new entity while another application fills the budget: accepted up to 29/32. */
+    NEW_OF_OTHER_APPLICATION,
     /** Growth of an existing entity: accepted up to 15/16 of the limit. */
     EXTENSION,
     /**
@@ -32,6 +37,8 @@ public final class MemoryBudget {
   private final AtomicLong usedBytes = new AtomicLong();
   private final AtomicLong rejections = new AtomicLong();
   private final AtomicLong evictions = new AtomicLong();
+  private final Map<MemoryBudget, Applications.Usage> largestByPart = new ConcurrentHashMap<>();
+  private volatile Optional<String> largestPrefix = Optional.empty();
   private volatile long limitBytes;
   private volatile long loadedBytes;
 
@@ -94,6 +101,7 @@ public final class MemoryBudget {
     return switch (growth) {
       // Reject a series of large entities early enough to leave room for small ones.
       case NEW -> limitBytes - 2 * reserve - bytes / 8;
+      case NEW_OF_OTHER_APPLICATION -> limitBytes - 3 * reserve / 2 - bytes / 8;
       case EXTENSION -> last - reserve;
       case OPERATION -> last;
     };
@@ -161,6 +169,33 @@ public final class MemoryBudget {
     return entityBytes > limitBytes / 32 ? Growth.EXTENSION : Growth.OPERATION;
   }
 
+  /** Returns whether new entities are rejected, or soon will be, after {@code bytes} more. */
+  public boolean isNearlyFull(long bytes) {
+    return usedBytes() + bytes > limitBytes / 4 * 3;
+  }
+
+  /** Records the application that uses most of this part, or empty if the part has room. */
+  public void setLargest(Optional<Applications.Usage> application) {
+    Optional<Applications.Usage> largest = application.filter(it -> it.bytes() >= usedBytes() / 8);
+    largestPrefix = largest.map(Applications.Usage::prefix);
+    if (parent != null) {
+      parent.largestByPart.compute(this, (_, _) -> largest.orElse(null));
+    }
+  }
+
+  /** Returns the kind of growth for a new group or transactional ID. */
+  public Growth growthOfNew(String id) {
+    return largestPrefix.filter(it -> !it.equals(Applications.prefixOf(id))).isPresent()
+        ? Growth.NEW_OF_OTHER_APPLICATION
+        : Growth.NEW;
+  }
+
+  /** Releases all memory of this part. */
+  public void clear() {
+    release(usedBytes());
+    setLargest(Optional.empty());
+  }
+
   /** Counts and reports a request that {@code owner} has rejected or delayed for lack of memory. */
   public void countRejection(String owner) {
     for (MemoryBudget each = this; each != null; each = each.parent) {
@@ -176,7 +211,9 @@ public final class MemoryBudget {
 
   /** Counts entries or connections that were dropped for lack of memory. */
   public void countEvictions(long count) {
-    evictions.addAndGet(count);
+    for (MemoryBudget each = this; each != null; each = each.parent) {
+      each.evictions.addAndGet(count);
+    }
   }
 
   public long rejections() {
@@ -188,6 +225,9 @@ public final class MemoryBudget {
   }
 
   MemoryUse use(Budget budget) {
-    return new MemoryUse(budget, limitBytes, usedBytes(), rejections(), evictions());
+    var applications = new Applications();
+    largestByPart.values().forEach(applications::add);
+    return new MemoryUse(
+        budget, limitBytes, usedBytes(), rejections(), evictions(), applications.largest());
   }
 }

@@ -1,6 +1,7 @@
 package io.dure.rpc;
 
 import io.dure.codec.Tag;
+import io.dure.memory.Applications;
 import io.dure.memory.Budget;
 import io.dure.memory.MemoryUse;
 import io.dure.model.LinkFailure;
@@ -9,6 +10,7 @@ import io.dure.text.QuotaWait;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -52,26 +54,60 @@ public record NodeStatus(
 
   /** A {@link MemoryUse} with the label of its budget, which a later release may have added. */
   public record Share(
-      String label, long limitBytes, long usedBytes, long rejections, long evictions) {
+      String label,
+      long limitBytes,
+      long usedBytes,
+      long rejections,
+      long evictions,
+      @Tag(0) Optional<Applications.Usage> largest) {
     public static Share of(MemoryUse use) {
       return new Share(
           use.budget().label(),
           use.limitBytes(),
           use.usedBytes(),
           use.rejections(),
-          use.evictions());
+          use.evictions(),
+          use.largest());
     }
 
     private Stream<MemoryUse> ifKnown() {
       return Stream.of(Budget.values())
           .filter(budget -> budget.label().equals(label))
-          .map(budget -> new MemoryUse(budget, limitBytes, usedBytes, rejections, evictions));
+          .map(budget ->
+              new MemoryUse(budget, limitBytes, usedBytes, rejections, evictions, largest));
     }
   }
 
   /** Returns the usage of the memory budgets that are known to this release. */
   public List<MemoryUse> memory() {
     return shares.stream().flatMap(Share::ifKnown).toList();
+  }
+
+  /** Omits the applications that a user may not describe. */
+  public NodeStatus visibleFor(Predicate<String> groups, Predicate<String> transactionalIds) {
+    List<Share> visible =
+        shares.stream()
+            .map(share ->
+                share
+                    .ifKnown()
+                    .map(it -> Share.of(it.visibleFor(groups, transactionalIds)))
+                    .findAny()
+                    .orElse(share))
+            .toList();
+    return new NodeStatus(
+        unheard,
+        waits,
+        openAddresses,
+        visible,
+        wallMs,
+        disk,
+        failedReplicas,
+        flushP99Ms,
+        certificateLeftMs,
+        queues,
+        version,
+        brokenLinks,
+        compaction);
   }
 
   public boolean isOpenToAll() {

@@ -49,7 +49,8 @@ final class FindingsApi {
     this.visibility =
         new Doctor.Visibility(
             permissions::showsTopic,
-            group -> permissions.shows(AclOperation.DESCRIBE, ResourceType.GROUP, group));
+            group -> permissions.shows(AclOperation.DESCRIBE, ResourceType.GROUP, group),
+            id -> permissions.shows(AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id));
   }
 
   synchronized Response list(Query query) {

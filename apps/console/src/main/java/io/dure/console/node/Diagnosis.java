@@ -161,7 +161,12 @@ final class Diagnosis {
         .nodes()
         .forEach((id, report) -> {
           waits.put(id.value(), report.status().waits());
-          memory.put(id.value(), report.status().memory());
+          memory.put(
+              id.value(),
+              report
+                  .status()
+                  .visibleFor(visibility.groups(), visibility.transactionalIds())
+                  .memory());
           report.status().queues().stream().filter(this::isVisible).forEach(queues::add);
         });
     return new Observations(

@@ -24,7 +24,8 @@ import java.util.function.Supplier;
  */
 public final class Doctor {
   /** The topics and groups that a user may describe. */
-  public record Visibility(Predicate<String> topics, Predicate<String> groups) {}
+  public record Visibility(
+      Predicate<String> topics, Predicate<String> groups, Predicate<String> transactionalIds) {}
 
   /**
    * @param findings most urgent first

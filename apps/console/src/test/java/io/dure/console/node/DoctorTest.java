@@ -35,7 +35,8 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class DoctorTest {
-  private static final Doctor.Visibility ALL = new Doctor.Visibility(_ -> true, _ -> true);
+  private static final Doctor.Visibility ALL =
+      new Doctor.Visibility(_ -> true, _ -> true, _ -> true);
   private static final ListLagProblems.Response NO_LAG =
       new ListLagProblems.Response(List.of(), 0, List.of(), false);
   private static final List<NodeId> THREE = List.of(NodeId.of(1), NodeId.of(2), NodeId.of(3));
@@ -145,7 +146,8 @@ class DoctorTest {
   @Test
   void damageOfAHiddenTopicIsCountedButNotNamed() {
     node.backup = new SampleBackup().withPoint(0).damaged("salaries", true).reported();
-    var visibility = new Doctor.Visibility(topic -> !topic.equals("salaries"), _ -> true);
+    var visibility =
+        new Doctor.Visibility(topic -> !topic.equals("salaries"), _ -> true, _ -> true);
 
     Doctor.Report report = doctor.examine(visibility, Map.of());
 
@@ -217,7 +219,8 @@ class DoctorTest {
     }
     lag = () -> new ListLagProblems.Response(stuck, 0, List.of("hidden"), false);
     node.queueProblems = queues;
-    var restricted = new Doctor.Visibility(it -> !it.equals("hidden"), it -> !it.equals("hidden"));
+    var restricted =
+        new Doctor.Visibility(it -> !it.equals("hidden"), it -> !it.equals("hidden"), _ -> false);
 
     Doctor.Report report = doctor.examine(restricted, Map.of());
 

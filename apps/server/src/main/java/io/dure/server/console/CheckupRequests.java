@@ -60,7 +60,8 @@ public final class CheckupRequests {
     var visibility =
         new Doctor.Visibility(
             topic -> access.allowsQuietly(DESCRIBE, ResourceType.TOPIC, topic),
-            group -> access.allowsQuietly(DESCRIBE, ResourceType.GROUP, group));
+            group -> access.allowsQuietly(DESCRIBE, ResourceType.GROUP, group),
+            id -> access.allowsQuietly(DESCRIBE, ResourceType.TRANSACTIONAL_ID, id));
     RunCheckup.Response response;
     try {
       // There is no grace period, because a script may stop the next broker if nothing is found.

@@ -28,12 +28,14 @@ import io.dure.rpc.AdminRequest.ListUnflushedTopics;
 import io.dure.rpc.AdminRequest.NodeRequest;
 import io.dure.rpc.AdminRequest.RevokeJoinToken;
 import io.dure.rpc.AdminRequest.UseAuthority;
+import io.dure.rpc.NodeStatus;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,7 +61,7 @@ public record AdminApi(
 
   public void addTo(Operations table) {
     table
-        .read(DescribeNode.class, cluster(DESCRIBE), this::forward)
+        .read(DescribeNode.class, cluster(DESCRIBE), this::status)
         .read(ListUnflushedTopics.class, cluster(DESCRIBE), this::forward)
         .read(DescribeReplicas.class, cluster(DESCRIBE), this::forward)
         .read(ListTopicProducers.class, cluster(DESCRIBE).and(topic(DESCRIBE)), this::producers)
@@ -137,6 +139,18 @@ public record AdminApi(
       NodeRequest<R> request, RequestContext context, Consumer<R> done, Consumer<Denial> rejected) {
     String timeoutMessage = "Broker " + request.node().value() + " did not respond.";
     reports.request(request, context, orTimeout(timeoutMessage, done, rejected));
+  }
+
+  private void status(
+      DescribeNode request,
+      RequestContext context,
+      Consumer<NodeStatus> done,
+      Consumer<Denial> rejected) {
+    Predicate<String> groups =
+        id -> context.access().allowsQuietly(DESCRIBE, ResourceType.GROUP, id);
+    Predicate<String> ids =
+        id -> context.access().allowsQuietly(DESCRIBE, ResourceType.TRANSACTIONAL_ID, id);
+    forward(request, context, it -> done.accept(it.visibleFor(groups, ids)), rejected);
   }
 
   private void producers(

@@ -157,7 +157,7 @@ public final class CoordinatorHost<C, A> {
             submitInternal(command);
           }
         };
-    memory.release(memory.usedBytes());
+    memory.clear();
     adjustLimit();
     return cores.create(new CoordinatorContext<>(partition, epoch, log, submitInternal, memory));
   }
@@ -495,7 +495,7 @@ public final class CoordinatorHost<C, A> {
 
   void close() {
     phase = Phase.CLOSED;
-    memory.release(memory.usedBytes());
+    memory.clear();
     incarnation++;
     failAll(WireError.NOT_COORDINATOR);
   }

@@ -29,8 +29,8 @@ public interface TransactionVerifier {
    * <p>The reply is delivered exactly once, on {@code caller}, and has an error code for each
    * partition, which is NONE if the partition is part of the transaction. If the coordinator is
    * unreachable or moving, all partitions get COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR or
-   * COORDINATOR_LOAD_IN_PROGRESS. While the transaction is being completed, they get
-   * CONCURRENT_TRANSACTIONS.
+   * COORDINATOR_LOAD_IN_PROGRESS. The coordinator waits for the markers of the previous
+   * transaction, and returns CONCURRENT_TRANSACTIONS if they take too long.
    *
    * @param deadlineMs the monotonic time at which the request times out
    */

@@ -1,7 +1,10 @@
 package io.dure.broker.group;
 
+import io.dure.base.PartitionId;
 import io.dure.broker.coordinator.CoordinatorReply;
 import io.dure.broker.coordinator.TransactionVerifier;
+import io.dure.broker.coordinator.TransactionalClient;
+import io.dure.broker.coordinator.TransactionalWrite;
 import io.dure.broker.coordinator.VerifiedTransaction;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Handler;
@@ -24,8 +27,10 @@ import io.dure.security.ResourceType;
 import io.dure.txn.NamedPartition;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
@@ -35,10 +40,8 @@ import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetComm
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic;
 
 /**
- * TxnOffsetCommit (API key 28): stores a group's offsets as part of a producer's transaction. After
- * authorization there are three steps. First, the handler checks whether the transaction is open on
- * the group's partition. If it is not, the transaction coordinator verifies it or adds the
- * partition to it (KIP-890). Finally, the group coordinator processes the commit.
+ * TxnOffsetCommit (API key 28): stores a group's offsets as part of a producer's transaction. The
+ * group coordinator processes the commit once a {@link TransactionalWrite} permits it.
  */
 public final class TxnOffsetCommitHandler
     implements Handler<TxnOffsetCommitRequestData, TxnOffsetCommitResponseData> {
@@ -98,16 +101,14 @@ public final class TxnOffsetCommitHandler
       reply.send(response);
       return;
     }
-    commit(
-        request,
-        context,
-        offsets,
+    Consumer<List<WireError>> respond =
         errors -> {
           for (int i = 0; i < undecided.size(); i++) {
             undecided.get(i).setErrorCode(errorForVersion(errors.get(i), context.version()).code());
           }
           reply.send(response);
-        });
+        };
+    new Commit(request, context, offsets, respond).start();
   }
 
   /** Returns the error that applies to the whole request regardless of its topics, or NONE. */
@@ -138,90 +139,105 @@ public final class TxnOffsetCommitHandler
         Objects.requireNonNullElse(partition.committedMetadata(), ""));
   }
 
-  // ---- the three steps
+  /** The write to the group's partition. */
+  private final class Commit implements TransactionalWrite.Target {
+    private final TxnOffsetCommitRequestData request;
+    private final RequestContext context;
+    private final List<OffsetToCommit> offsets;
+    private final Consumer<List<WireError>> done;
+    private final ProducerRef producer;
+    private boolean isRepeated;
 
-  private void commit(
-      TxnOffsetCommitRequestData request,
-      RequestContext context,
-      List<OffsetToCommit> offsets,
-      Consumer<List<WireError>> done) {
-    Consumer<WireError> rejected = error -> done.accept(offsets.stream().map(_ -> error).toList());
-    groups.prepare(
-        request.groupId(),
-        request.producerId(),
-        request.producerEpoch(),
-        context.loop(),
-        coordinatorReply -> {
-          switch (coordinatorReply) {
-            case CoordinatorReply.Unavailable<Preparation>(WireError error) ->
-                rejected.accept(error);
-            case CoordinatorReply.Answered<Preparation>(Preparation preparation) -> {
-              switch (preparation) {
-                case Preparation.Open _ ->
-                    decide(request, context, VerificationGuard.NONE, offsets, done);
-                case Preparation.NeedsVerification(VerificationGuard guard) ->
-                    confirm(
-                        request,
-                        context,
-                        () -> decide(request, context, guard, offsets, done),
-                        rejected);
-                case Preparation.Rejected r -> rejected.accept(r.error());
-              }
-            }
-          }
-        });
-  }
+    Commit(
+        TxnOffsetCommitRequestData request,
+        RequestContext context,
+        List<OffsetToCommit> offsets,
+        Consumer<List<WireError>> done) {
+      this.request = request;
+      this.context = context;
+      this.offsets = offsets;
+      this.done = done;
+      this.producer = new ProducerRef(request.producerId(), request.producerEpoch());
+    }
 
-  private void confirm(
-      TxnOffsetCommitRequestData request,
-      RequestContext context,
-      Runnable confirmed,
-      Consumer<WireError> rejected) {
-    int index = groups.coordinatorOf(request.groupId()).map(p -> p.index()).orElse(-1);
-    var partition = new NamedPartition(InternalTopics.OFFSETS, index);
-    verifier.confirm(
-        request.transactionalId(),
-        request.producerId(),
-        request.producerEpoch(),
-        List.of(partition),
-        context.version() >= FIRST_WITH_IMPLICIT_ADD,
-        cluster.nowMs() + VERIFICATION_TIMEOUT_MS,
-        context.loop(),
-        errors -> {
-          WireError error = errors.getOrDefault(partition, WireError.UNKNOWN_SERVER_ERROR);
-          if (error == WireError.NONE) {
-            confirmed.run();
-          } else {
-            rejected.accept(error);
-          }
-        });
-  }
+    void start() {
+      var client =
+          new TransactionalClient(
+              request.transactionalId(),
+              producer,
+              context.version() >= FIRST_WITH_IMPLICIT_ADD,
+              context.clientId());
+      long deadlineMs = cluster.nowMs() + VERIFICATION_TIMEOUT_MS;
+      new TransactionalWrite(verifier, client, deadlineMs, context.loop(), () -> {})
+          .start(List.of(this));
+    }
 
-  private void decide(
-      TxnOffsetCommitRequestData request,
-      RequestContext context,
-      VerificationGuard guard,
-      List<OffsetToCommit> offsets,
-      Consumer<List<WireError>> done) {
-    var command =
-        new GroupCommand.CommitInTransaction(
-            request.groupId(),
-            new ProducerRef(request.producerId(), request.producerEpoch()),
-            GroupResponses.member(request.memberId(), request.groupInstanceId()),
-            request.generationIdOrMemberEpoch(),
-            context.version() >= FIRST_WITH_MEMBER_EPOCHS,
-            offsets);
-    groups.submit(
-        request.groupId(),
-        command,
-        new VerifiedTransaction(request.producerId(), request.producerEpoch(), guard),
-        context.loop(),
-        coordinatorReply ->
-            done.accept(
-                GroupResponses.either(
-                    coordinatorReply,
-                    GroupResponse.Committed::errors,
-                    error -> offsets.stream().map(_ -> error).toList())));
+    @Override
+    public NamedPartition name() {
+      return new NamedPartition(
+          InternalTopics.OFFSETS,
+          groups.coordinatorOf(request.groupId()).map(PartitionId::index).orElse(-1));
+    }
+
+    @Override
+    public void prepare(Consumer<Preparation> prepared) {
+      groups.prepare(
+          request.groupId(),
+          producer.id(),
+          producer.epoch(),
+          context.loop(),
+          reply ->
+              prepared.accept(
+                  switch (reply) {
+                    case CoordinatorReply.Answered<Preparation>(Preparation it) -> it;
+                    case CoordinatorReply.Unavailable<Preparation>(WireError error) ->
+                        new Preparation.Rejected(error, "", Optional.empty());
+                  }));
+    }
+
+    @Override
+    public void write(VerificationGuard guard) {
+      var command =
+          new GroupCommand.CommitInTransaction(
+              request.groupId(),
+              producer,
+              GroupResponses.member(request.memberId(), request.groupInstanceId()),
+              request.generationIdOrMemberEpoch(),
+              context.version() >= FIRST_WITH_MEMBER_EPOCHS,
+              offsets);
+      groups.submit(
+          request.groupId(),
+          command,
+          new VerifiedTransaction(producer.id(), producer.epoch(), guard),
+          context.loop(),
+          reply ->
+              onWritten(
+                  GroupResponses.either(reply, GroupResponse.Committed::errors, this::forAll)));
+    }
+
+    private void onWritten(List<WireError> errors) {
+      if (errors.contains(WireError.INVALID_PRODUCER_EPOCH) && !isRepeated) {
+        // A marker has overtaken the write. The client must not take a timeout for a fencing.
+        isRepeated = true;
+        start();
+      } else {
+        done.accept(errors);
+      }
+    }
+
+    @Override
+    public void rejectedByPartition(Preparation.Rejected rejection) {
+      done.accept(forAll(rejection.error()));
+    }
+
+    @Override
+    public void rejectedByCoordinator(WireError error) {
+      done.accept(forAll(error));
+    }
+
+    private List<WireError> forAll(WireError error) {
+      return Collections.nCopies(offsets.size(), error);
+    }
   }
 
   /**

@@ -257,8 +257,7 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
       this.transactionalId = transactionalId;
       this.deadlineMs = deadlineMs;
       this.transactional =
-          new TransactionalProduce(
-              verifier, partitions, context.loop(), transactionalId, context.version(), deadlineMs);
+          new TransactionalProduce(verifier, partitions, context, transactionalId, deadlineMs);
     }
 
     void append(TopicImage topic, int index, ByteBuffer batch, PendingProduce.Slot slot) {

@@ -2,6 +2,10 @@ package io.dure.broker.produce;
 
 import io.dure.base.PartitionId;
 import io.dure.broker.coordinator.TransactionVerifier;
+import io.dure.broker.coordinator.TransactionalClient;
+import io.dure.broker.coordinator.TransactionalWrite;
+import io.dure.broker.request.RequestContext;
+import io.dure.coordinator.ProducerRef;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.producer.VerificationGuard;
 import io.dure.runtime.loop.Loop;
@@ -13,33 +17,17 @@ import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
- * The transactional batches of a produce request. A batch is appended once its transaction is known
- * to be open on the partition. Otherwise the transaction coordinator must verify the transaction
- * first, with a single request for all such partitions (KIP-890). Confined to the connection's
- * event loop, which it never blocks.
- *
- * <pre>
- *   prepare each partition ── transaction open ───────────────────────▶ append
- *        ├── needs verification ── coordinator: verify, or add (v12+) ─▶ append with the guard
- *        └── marker of the previous transaction pending ─▶ retry after a backoff
- * </pre>
+ * The transactional batches of a produce request. Each is appended once a {@link
+ * TransactionalWrite} permits it. Confined to the connection's event loop.
  */
 final class TransactionalProduce {
   private static final short FIRST_VERSION_WITH_ABORTABLE = 11;
   private static final short FIRST_VERSION_WITH_IMPLICIT_ADD = 12;
 
-  /**
-   * The maximum number of attempts while the markers of the previous transaction are being written.
-   * Retrying here is faster than returning an error, which would cost the client its retry backoff
-   * in every transaction.
-   */
-  private static final int MAX_ATTEMPTS = 20;
-
-  private static final long RETRY_BACKOFF_MS = 5;
   private static final String NOT_ADDED = "Partition was not added to the transaction";
   private static final String UNABLE_TO_VERIFY =
       "Unable to verify the partition has been added to the transaction. Underlying error: ";
@@ -48,38 +36,24 @@ final class TransactionalProduce {
   private final Partitions partitions;
   private final Loop loop;
   private final String transactionalId;
+  private final String clientId;
   private final short version;
   private final long deadlineMs;
 
-  /** The batches to prepare in the current or next attempt. */
   private final List<Item> items = new ArrayList<>();
-
-  private final List<Guarded> toConfirm = new ArrayList<>();
-  private int preparing;
-  private int attempts;
-  private Runnable onSubmitted = () -> {};
-
-  /**
-   * The batch for a partition. {@code part} identifies the partition by topic name, as transactions
-   * do.
-   */
-  private record Item(
-      PartitionId partition, NamedPartition part, ByteBuffer batch, PendingProduce.Slot slot) {}
-
-  private record Guarded(Item item, VerificationGuard guard) {}
 
   TransactionalProduce(
       TransactionVerifier verifier,
       Partitions partitions,
-      Loop loop,
+      RequestContext context,
       String transactionalId,
-      short version,
       long deadlineMs) {
     this.verifier = verifier;
     this.partitions = partitions;
-    this.loop = loop;
+    this.loop = context.loop();
     this.transactionalId = transactionalId;
-    this.version = version;
+    this.clientId = context.clientId();
+    this.version = context.version();
     this.deadlineMs = deadlineMs;
   }
 
@@ -97,113 +71,77 @@ final class TransactionalProduce {
    * @param onSubmitted runs once, when every batch has been passed to its partition or rejected
    */
   void start(Runnable onSubmitted) {
-    this.onSubmitted = onSubmitted;
-    prepare();
-  }
-
-  private void prepare() {
-    ByteBuffer first = items.getFirst().batch();
-    long producer = BatchFormat.producerId(first, first.position());
-    short epoch = BatchFormat.producerEpoch(first, first.position());
-    boolean sameProducer =
-        items.stream()
-            .allMatch(item ->
-                BatchFormat.producerId(item.batch(), item.batch().position()) == producer
-                    && BatchFormat.producerEpoch(item.batch(), item.batch().position()) == epoch);
-    if (!sameProducer) {
-      items.forEach(item ->
-          item.slot()
-              .rejected(
-                  WireError.INVALID_PRODUCER_ID_MAPPING,
-                  "Transactional records contained more than one producer ID",
-                  Optional.empty()));
-      onSubmitted.run();
+    ProducerRef producer = items.getFirst().producer;
+    if (items.stream().allMatch(item -> item.producer.equals(producer))) {
+      var client =
+          new TransactionalClient(
+              transactionalId, producer, version >= FIRST_VERSION_WITH_IMPLICIT_ADD, clientId);
+      new TransactionalWrite(verifier, client, deadlineMs, loop, onSubmitted)
+          .start(List.copyOf(items));
       return;
     }
-    attempts++;
-    List<Item> all = List.copyOf(items);
-    items.clear();
-    preparing = all.size();
-    for (Item item : all) {
+    for (Item item : items) {
+      item.slot.rejected(
+          WireError.INVALID_PRODUCER_ID_MAPPING,
+          "Transactional records contained more than one producer ID",
+          Optional.empty());
+    }
+    onSubmitted.run();
+  }
+
+  /** The batch for a partition. */
+  private final class Item implements TransactionalWrite.Target {
+    private final PartitionId partition;
+    private final NamedPartition name;
+    private final ByteBuffer batch;
+    private final PendingProduce.Slot slot;
+    private final ProducerRef producer;
+
+    Item(PartitionId partition, NamedPartition name, ByteBuffer batch, PendingProduce.Slot slot) {
+      this.partition = partition;
+      this.name = name;
+      this.batch = batch;
+      this.slot = slot;
+      this.producer =
+          new ProducerRef(
+              BatchFormat.producerId(batch, batch.position()),
+              BatchFormat.producerEpoch(batch, batch.position()));
+    }
+
+    @Override
+    public NamedPartition name() {
+      return name;
+    }
+
+    @Override
+    public void prepare(Consumer<Preparation> done) {
       var writer =
           new TxnWriter(
-              producer,
-              epoch,
-              BatchFormat.baseSequence(item.batch(), item.batch().position()),
+              producer.id(),
+              producer.epoch(),
+              BatchFormat.baseSequence(batch, batch.position()),
               version >= FIRST_VERSION_WITH_IMPLICIT_ADD);
-      partitions.prepareTransactional(
-          item.partition(),
-          writer,
-          loop,
-          preparation -> prepared(item, preparation, producer, epoch));
+      partitions.prepareTransactional(partition, writer, loop, done);
     }
-  }
 
-  private void prepared(Item item, Preparation preparation, long producer, short epoch) {
-    switch (preparation) {
-      case Preparation.Open _ -> append(item, VerificationGuard.NONE);
-      case Preparation.NeedsVerification(VerificationGuard guard) ->
-          toConfirm.add(new Guarded(item, guard));
-      case Preparation.Rejected r when r.error() == WireError.CONCURRENT_TRANSACTIONS ->
-          onConcurrentTransaction(item);
-      case Preparation.Rejected r -> item.slot().rejected(r.error(), r.reason(), r.where());
+    @Override
+    public void write(VerificationGuard guard) {
+      partitions.append(partition, batch, -1, guard, deadlineMs, loop, slot::outcome);
     }
-    preparing--;
-    if (preparing > 0) {
-      return;
-    }
-    if (toConfirm.isEmpty()) {
-      endRound();
-    } else {
-      verifier.confirm(
-          transactionalId,
-          producer,
-          epoch,
-          toConfirm.stream().map(each -> each.item().part()).toList(),
-          version >= FIRST_VERSION_WITH_IMPLICIT_ADD,
-          deadlineMs,
-          loop,
-          this::confirmed);
-    }
-  }
 
-  private void confirmed(Map<NamedPartition, WireError> errors) {
-    List<Guarded> requested = List.copyOf(toConfirm);
-    toConfirm.clear();
-    for (Guarded each : requested) {
-      WireError error =
-          errors.getOrDefault(each.item().part(), WireError.COORDINATOR_NOT_AVAILABLE);
-      if (error == WireError.NONE) {
-        append(each.item(), each.guard());
-      } else if (error == WireError.CONCURRENT_TRANSACTIONS) {
-        onConcurrentTransaction(each.item());
+    @Override
+    public void rejectedByPartition(Preparation.Rejected rejection) {
+      if (rejection.error() == WireError.CONCURRENT_TRANSACTIONS) {
+        reject(slot, rejection.error());
       } else {
-        reject(each.item().slot(), error);
+        slot.rejected(rejection.error(), rejection.reason(), rejection.where());
       }
     }
-    endRound();
-  }
 
-  private void onConcurrentTransaction(Item item) {
-    if (version >= FIRST_VERSION_WITH_IMPLICIT_ADD && attempts < MAX_ATTEMPTS) {
-      items.add(item);
-    } else {
-      reject(item.slot(), WireError.CONCURRENT_TRANSACTIONS);
+    @Override
+    public void rejectedByCoordinator(WireError error) {
+      reject(slot, error);
     }
-  }
-
-  private void endRound() {
-    if (items.isEmpty()) {
-      onSubmitted.run();
-    } else {
-      // The marker invalidates the guard, so the next attempt must prepare again.
-      loop.schedule(RETRY_BACKOFF_MS, this::prepare);
-    }
-  }
-
-  private void append(Item item, VerificationGuard guard) {
-    partitions.append(
-        item.partition(), item.batch(), -1, guard, deadlineMs, loop, item.slot()::outcome);
   }
 
   /**

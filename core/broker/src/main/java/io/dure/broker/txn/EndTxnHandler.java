@@ -1,5 +1,6 @@
 package io.dure.broker.txn;
 
+import io.dure.broker.coordinator.TransactionalClient;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
@@ -44,8 +45,7 @@ public final class EndTxnHandler implements Handler<EndTxnRequestData, EndTxnRes
         transactionalId,
         id -> command(request, context.version(), id),
         context.loop(),
-        coordinatorReply ->
-            reply.send(response(TxnResponses.given(coordinatorReply), context.version())));
+        coordinatorReply -> reply.send(response(TxnResponses.given(coordinatorReply), context)));
   }
 
   private static EndTxnResponseData rejected(WireError error) {
@@ -62,9 +62,12 @@ public final class EndTxnHandler implements Handler<EndTxnRequestData, EndTxnRes
         freshId);
   }
 
-  private static EndTxnResponseData response(TxnResponse.ProducerResult given, short version) {
+  private static EndTxnResponseData response(
+      TxnResponse.ProducerResult given, RequestContext context) {
+    short version = context.version();
+    WireError error = TransactionalClient.translate(given.error(), context.clientId());
     var response =
-        new EndTxnResponseData().setErrorCode(TxnResponses.fencing(given.error(), version).code());
+        new EndTxnResponseData().setErrorCode(TxnResponses.fencing(error, version).code());
     return version >= FIRST_WITH_EPOCH_BUMP
         ? response.setProducerId(given.producer().id()).setProducerEpoch(given.producer().epoch())
         : response;

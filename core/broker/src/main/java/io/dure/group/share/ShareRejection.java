@@ -1,7 +1,6 @@
 package io.dure.group.share;
 
 import io.dure.codec.FieldWriter;
-import io.dure.memory.MemoryBudget.Growth;
 import io.dure.wire.WireError;
 import java.util.Optional;
 
@@ -43,7 +42,9 @@ public record ShareRejection(WireError error, String message) {
               WireError.POLICY_VIOLATION,
               "The coordinator has reached its limit of groups. Delete unused groups."));
     }
-    return table.memory().admit(Growth.NEW, ShareSize.ofGroup(groupId) + contentBytes)
+    return table
+            .memory()
+            .admit(table.memory().growthOfNew(groupId), ShareSize.ofGroup(groupId) + contentBytes)
         ? Optional.empty()
         : Optional.of(NO_MEMORY);
   }

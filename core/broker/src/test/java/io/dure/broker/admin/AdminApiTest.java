@@ -163,7 +163,9 @@ class AdminApiTest {
             Map.of(),
             List.of(),
             List.of(),
-            List.of(new NodeStatus.Share("future", 1, 1, 0, 0), NodeStatus.Share.of(known)),
+            List.of(
+                new NodeStatus.Share("future", 1, 1, 0, 0, Optional.empty()),
+                NodeStatus.Share.of(known)),
             Optional.empty(),
             Optional.empty(),
             List.of(),

@@ -31,6 +31,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
@@ -53,7 +54,9 @@ class TransactionsIT {
 
   @BeforeAll
   void startThreeBrokers(@TempDir Path directory) {
-    cluster = ClusterFork.start(3, directory);
+    cluster =
+        ClusterFork.start(
+            3, directory, "transaction.abort.timed.out.transaction.cleanup.interval.ms=100");
     admin = Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, cluster.bootstrap()));
   }
 
@@ -129,7 +132,9 @@ class TransactionsIT {
           () -> describeTransaction("slow").state() == TransactionState.COMPLETE_ABORT);
 
       assertThat(readCommitted("slow", 1, 1)).containsExactly("behind it");
-      assertThatThrownBy(sleeper::commitTransaction).isInstanceOf(KafkaException.class);
+      assertThatThrownBy(sleeper::commitTransaction)
+          .isInstanceOf(TransactionAbortableException.class);
+      sleeper.abortTransaction();
     }
   }
 
@@ -145,7 +150,7 @@ class TransactionsIT {
           () -> describeTransaction("late").state() == TransactionState.COMPLETE_ABORT);
 
       assertThatThrownBy(late.send(new ProducerRecord<>("late", "too late"))::get)
-          .hasCauseInstanceOf(InvalidProducerEpochException.class);
+          .hasCauseInstanceOf(TransactionAbortableException.class);
       late.abortTransaction();
       late.beginTransaction();
       late.send(new ProducerRecord<>("late", "of the next")).get();

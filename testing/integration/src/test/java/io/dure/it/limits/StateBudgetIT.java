@@ -49,7 +49,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Sends a broker with a 256 MB heap ten times as much state as each of its memory budgets allows.
- * The broker must reject the excess, keep serving another client, and restart after SIGKILL.
+ * The broker must reject or evict the excess, keep serving another client, and restart after
+ * SIGKILL.
  */
 @Tag("soak")
 class StateBudgetIT {
@@ -82,7 +83,7 @@ class StateBudgetIT {
         flood();
         transact(steady, 2);
         assertThat(Files.readString(directory.resolve("node1.log")))
-            .contains("\"producers\"", "\"groups\"", "\"transactions\"", "\"metadata\"");
+            .contains("\"producers\"", "\"groups\"", "\"metadata\"");
 
         broker.kill();
         broker.restart();
@@ -150,7 +151,8 @@ class StateBudgetIT {
                         .setTransactionalId(i + "x".repeat(20_000))
                         .setTransactionTimeoutMs(60_000),
                 InitProducerIdResponseData::errorCode))
-        .contains((short) 0, POLICY_VIOLATION);
+        .contains((short) 0)
+        .doesNotContain(POLICY_VIOLATION);
     assertThat(
             errorsOf(
                 ApiKeys.CREATE_ACLS,

@@ -79,8 +79,17 @@ final class TransactionalProducer implements Producer {
     sequence = 0;
   }
 
+  /** Returns the timeout with the coordinator's slack. */
+  private int allowedMs() {
+    long slackMs =
+        run.settings
+            .latest(SettingHistory.BROKERS)
+            .get(CoordinatorKeys.TRANSACTION_TIMEOUT_SLACK_MS);
+    return (int) Math.min(timeoutMs + slackMs, Integer.MAX_VALUE);
+  }
+
   private Async<?> write(Session producer) {
-    transaction = transaction.or(() -> Optional.of(new Transaction(run.wallMs(), timeoutMs)));
+    transaction = transaction.or(() -> Optional.of(new Transaction(run.wallMs(), allowedMs())));
     ids.onBusy(producer.transactionalId());
     SentBatch batch = sender.newBatch(producer.id(), producer.epoch(), sequence, transaction);
     sequence += batch.records.size();
@@ -121,7 +130,10 @@ final class TransactionalProducer implements Producer {
     List<Errors> errors = new ArrayList<>();
     if (transaction.orElseThrow().mayHaveTimedOut(run.wallMs())) {
       Collections.addAll(
-          errors, Errors.INVALID_PRODUCER_EPOCH, Errors.PRODUCER_FENCED, Errors.INVALID_TXN_STATE);
+          errors,
+          Errors.INVALID_PRODUCER_EPOCH,
+          Errors.TRANSACTION_ABORTABLE,
+          Errors.INVALID_TXN_STATE);
     }
     if (ids.mayHaveExpired(producer.transactionalId())) {
       errors.add(Errors.INVALID_PRODUCER_ID_MAPPING);

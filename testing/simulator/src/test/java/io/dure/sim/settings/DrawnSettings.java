@@ -95,6 +95,7 @@ final class DrawnSettings {
           Domain.of(CoordinatorKeys.OFFSETS_RETENTION_MINUTES),
           Domain.of(CoordinatorKeys.PRODUCER_ID_EXPIRATION_MS),
           Domain.of(CoordinatorKeys.TRANSACTION_MAX_TIMEOUT_MS),
+          new Domain(CoordinatorKeys.TRANSACTION_TIMEOUT_SLACK_MS, 1, 60_000),
           Domain.of(CoordinatorKeys.TRANSACTIONAL_ID_EXPIRATION_MS),
           // Each further partition adds to the cost of every turn.
           new Domain(CoordinatorKeys.OFFSETS_PARTITIONS, 1, 3),

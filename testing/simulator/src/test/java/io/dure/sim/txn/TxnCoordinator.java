@@ -29,6 +29,7 @@ final class TxnCoordinator {
   private final TxnWorld world;
   private final SimRng rng;
   private final List<TxnRecord> log = new ArrayList<>();
+  private final Map<String, Integer> inits = new HashMap<>();
   private int committed;
   private int epoch;
   private Optional<Instance> serving = Optional.empty();
@@ -44,8 +45,16 @@ final class TxnCoordinator {
     if (serving.isEmpty()) {
       done.accept(Optional.empty());
     } else {
+      if (command instanceof TxnCommand.Init init) {
+        inits.merge(init.transactionalId(), 1, Integer::sum);
+      }
       serving.get().decide(command, done);
     }
+  }
+
+  /** Returns whether a second InitProducerId has arrived, which may be a late duplicate. */
+  boolean mayHaveReplaced(String transactionalId) {
+    return inits.getOrDefault(transactionalId, 0) > 1;
   }
 
   void tick() {
@@ -110,7 +119,7 @@ final class TxnCoordinator {
 
     private final int epoch;
     private final TxnShard shard =
-        new TxnShard(new TxnSettings(60_000, 3_600_000_000L, 600_000, 100, 100, 100));
+        new TxnShard(new TxnSettings(60_000, 100, 3_600_000_000L, 600_000, 100, 12, 100));
     private final Map<Long, Consumer<Optional<TxnResponse>>> pending = new HashMap<>();
     private final ArrayDeque<Deferred> deferred = new ArrayDeque<>();
     private boolean leads = true;

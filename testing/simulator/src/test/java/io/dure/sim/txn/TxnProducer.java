@@ -32,6 +32,7 @@ final class TxnProducer {
   private ProducerRef self = ProducerRef.NONE;
   private int transaction;
   private int batches;
+
   private int written;
   private boolean outcomeUnknown;
   private boolean stopped;
@@ -233,6 +234,13 @@ final class TxnProducer {
             switch (given.error()) {
               case NONE -> ended(commit, given.producer());
               case CONCURRENT_TRANSACTIONS -> then(() -> end(commit));
+              case INVALID_PRODUCER_EPOCH -> {
+                Violation.require(
+                    commit && version2, "only a commit of version 2 times out", this::name);
+                world.count(TxnWorld.Event.COMMITS_AFTER_THE_TIMEOUT);
+                world.ledger().reportedOutcome(transaction, false);
+                abort();
+              }
               default -> {
                 // Unlike a real client, this one aborts before any AddPartitionsToTxn has
                 // succeeded. Kafka rejects that too.
@@ -266,9 +274,22 @@ final class TxnProducer {
     }
   }
 
-  /** Ends the process after an error. Only a successor or a timeout may cause one. */
+  /**
+   * Ends the process after an error. Only a successor, a full coordinator or the timeout of an
+   * older client may cause one.
+   */
   private void fenced(String request, WireError error) {
     String why = request + ": " + error;
+    if (world.fillsCoordinator()
+        && (error == WireError.POLICY_VIOLATION
+            || error == WireError.INVALID_PRODUCER_ID_MAPPING)) {
+      stop();
+      return;
+    }
+    Violation.require(
+        !version2 || world.coordinator().mayHaveReplaced(transactionalId),
+        "a timeout fences no producer of version 2",
+        () -> name + " in " + why);
     Violation.require(
         error == WireError.PRODUCER_FENCED || error == WireError.INVALID_PRODUCER_EPOCH,
         "a producer receives no fatal error",

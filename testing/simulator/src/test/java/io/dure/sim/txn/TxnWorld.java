@@ -26,6 +26,11 @@ import java.util.function.Supplier;
 final class TxnWorld {
   static final int NODES = 2;
 
+  /**
+   * The prefix of an application that keeps abandoning IDs, so that the coordinator evicts them.
+   */
+  private static final String SHORT_LIVED = "job-";
+
   private static final int FAULT_PHASE_MS = 8_000;
   private static final int RECOVERY_PHASE_MS = 12_000;
   private static final long WALL_MS = 1_700_000_000_000L;
@@ -37,6 +42,8 @@ final class TxnWorld {
     PRODUCERS_KILLED,
     PRODUCERS_FROZEN,
     PRODUCERS_FENCED,
+    COMMITS_AFTER_THE_TIMEOUT,
+    IDS_USED_ONCE,
     ABORTS_AFTER_AN_ERROR,
     EPOCH_BUMPS_OF_OLD_CLIENTS
   }
@@ -52,6 +59,7 @@ final class TxnWorld {
   private final TxnCoordinator coordinator;
   private final int partitionFaultRate;
   private final int coordinatorFaultRate;
+  private final boolean fillsCoordinator;
   private int frozenPerMille;
   private boolean faultsEnabled = true;
   private long producerIds = 100;
@@ -68,6 +76,7 @@ final class TxnWorld {
     partitionFaultRate = rng.pick(List.of(0, 5, 30));
     coordinatorFaultRate = rng.pick(List.of(0, 5, 30));
     frozenPerMille = rng.pick(List.of(0, 20, 80));
+    fillsCoordinator = seed % 4 == 2;
     for (int id = 1 + rng.below(3); id > 0; id--) {
       boolean version2 = rng.chance(600);
       String name = "tx" + id;
@@ -141,6 +150,11 @@ final class TxnWorld {
             this, rng.split(), transactionalId, version2, transactionalId + "." + producers.size());
     producers.add(producer);
     producer.start();
+  }
+
+  /** Returns whether the coordinator may reject or evict IDs. */
+  boolean fillsCoordinator() {
+    return fillsCoordinator;
   }
 
   /** Starts another process with the same transactional ID. */
@@ -239,6 +253,11 @@ final class TxnWorld {
     if (rng.chance(coordinatorFaultRate)) {
       events.count(Event.COORDINATOR_CHANGES);
       coordinator.changeLeader();
+    }
+    if (fillsCoordinator && rng.chance(100)) {
+      events.count(Event.IDS_USED_ONCE);
+      spawn(SHORT_LIVED + producers.size(), rng.chance(500));
+      scheduler.afterMs(rng.below(200), producers.getLast()::stop);
     }
     if (rng.chance(3)) {
       events.count(Event.PRODUCERS_KILLED);

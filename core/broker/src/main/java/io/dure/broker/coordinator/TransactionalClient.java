@@ -1,0 +1,27 @@
+package io.dure.broker.coordinator;
+
+import io.dure.coordinator.ProducerRef;
+import io.dure.txn.TxnResponse;
+import io.dure.wire.WireError;
+
+/**
+ * The sender of a transactional request.
+ *
+ * @param isVersion2 whether the request adds its partitions to the transaction implicitly
+ */
+public record TransactionalClient(
+    String transactionalId, ProducerRef producer, boolean isVersion2, String clientId) {
+  /**
+   * Translates a coordinator's error. After a timeout, a client aborts and continues. Kafka Streams
+   * is the exception: it recovers from a fencing, but stops at TRANSACTION_ABORTABLE. It always
+   * puts the name of its thread into the client ID.
+   */
+  public static WireError translate(WireError error, String clientId) {
+    if (error != TxnResponse.TIMED_OUT) {
+      return error;
+    }
+    return clientId.contains("-StreamThread-")
+        ? WireError.PRODUCER_FENCED
+        : WireError.TRANSACTION_ABORTABLE;
+  }
+}

@@ -1,0 +1,140 @@
+package io.dure.txn;
+
+import io.dure.memory.Applications;
+import io.dure.memory.MemoryBudget;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Admits transactional IDs and partitions to a shard's memory, and evicts abandoned IDs to make
+ * room. Confined to its shard.
+ *
+ * <p>Each large application has one queue for the IDs that it used at most once, and one for the
+ * others; the small applications share two queues. The longest queue loses its oldest IDs. The
+ * newest of every queue remain, because Flink commits its latest transactions again when it
+ * recovers, and cannot recover without their IDs.
+ */
+final class TxnAdmission {
+  /** The fraction of the shard that one eviction frees, and above which an application is large. */
+  private static final int STEP_DIVISOR = 32;
+
+  /** The fraction of the shard that each queue keeps. */
+  private static final int KEPT_DIVISOR = 128;
+
+  /** A queue of reused IDs may be this many times as long as the others. */
+  private static final int REUSED_WEIGHT = 4;
+
+  /** The time without a transaction after which a reused ID counts as abandoned. */
+  static final long REUSED_IDLE_MS = 15 * 60_000;
+
+  /** The pause after a search that freed too little, so that rejections are cheap. */
+  private static final long SEARCH_PAUSE_MS = 1_000;
+
+  private record IdleId(String id, String prefix, Transaction last, long bytes) {}
+
+  private record QueueKey(Optional<String> prefix, boolean isReused) {}
+
+  /** An ID that may be evicted, with the weighted size of its queue from the newest ID to it. */
+  private record Candidate(IdleId idle, long depthBytes) {}
+
+  private final TxnSettings settings;
+  private final TxnTable table;
+  private final MemoryBudget memory;
+  private long nextSearchMs = Long.MIN_VALUE;
+
+  TxnAdmission(TxnSettings settings, TxnTable table) {
+    this.settings = settings;
+    this.table = table;
+    this.memory = table.memory();
+  }
+
+  /** Returns whether the ID fits with the given partitions, and counts a rejection if not. */
+  boolean admit(String id, Set<NamedPartition> partitions, TxnDecisionBuilder turn) {
+    long bytes = TxnSize.of(id, partitions);
+    if (fits(id, bytes, MemoryBudget.Growth.NEW)) {
+      return true;
+    }
+    // A request that could never fit must not evict anything.
+    if (turn.nowMs() >= nextSearchMs && isNearlyFull(bytes) && bytes <= memory.limitBytes() / 2) {
+      evict(id, bytes, turn);
+    }
+    boolean fits = fits(id, bytes, memory.growthOfNew(id));
+    if (!fits) {
+      memory.countRejection("this broker");
+    }
+    return fits;
+  }
+
+  private boolean fits(String id, long bytes, MemoryBudget.Growth ifNew) {
+    if (table.find(id).isPresent()) {
+      return memory.fits(memory.stepOf(bytes), bytes - table.sizeBytes(id));
+    }
+    int reservedIds = ifNew == MemoryBudget.Growth.NEW ? 0 : settings.maxIds() / STEP_DIVISOR;
+    return table.size() < settings.maxIds() + reservedIds && memory.fits(ifNew, bytes);
+  }
+
+  private boolean isNearlyFull(long bytes) {
+    return memory.isNearlyFull(bytes) || table.size() > settings.maxIds() / 4 * 3;
+  }
+
+  /** Stops reporting an application once the shard has room again. */
+  void onExpiry() {
+    if (!isNearlyFull(0)) {
+      memory.setLargest(Optional.empty());
+    }
+  }
+
+  private void evict(String requester, long neededBytes, TxnDecisionBuilder turn) {
+    long targetBytes = memory.usedBytes() - memory.usedBytes() / STEP_DIVISOR;
+    for (Candidate each : candidates(requester, turn.wallMs())) {
+      turn.forget(each.idle().id());
+      memory.countEvictions(1);
+      if (memory.usedBytes() <= targetBytes
+          && (fits(requester, neededBytes, MemoryBudget.Growth.NEW)
+              || !isNearlyFull(neededBytes))) {
+        return;
+      }
+    }
+    nextSearchMs = turn.nowMs() + SEARCH_PAUSE_MS;
+  }
+
+  /** Reports the largest application, and returns the abandoned IDs in the order of eviction. */
+  private List<Candidate> candidates(String requester, long wallMs) {
+    var applications = new Applications();
+    List<IdleId> idle = new ArrayList<>();
+    for (TxnResponse.Entry each : table.all()) {
+      String id = each.transactionalId();
+      long bytes = TxnSize.of(id, each.transaction().partitions());
+      String prefix = applications.add(id, bytes);
+      if (each.transaction().isIdle() && !id.equals(requester)) {
+        idle.add(new IdleId(id, prefix, each.transaction(), bytes));
+      }
+    }
+    memory.setLargest(applications.largest());
+    idle.sort(
+        Comparator.comparingLong((IdleId it) -> it.last().updateMs())
+            .thenComparingLong(it -> it.last().producerId()));
+
+    Map<QueueKey, Long> queueBytes = new HashMap<>();
+    List<Candidate> candidates = new ArrayList<>();
+    for (IdleId each : idle.reversed()) {
+      boolean isLarge =
+          applications.bytesOf(each.prefix())
+              > Math.max(each.bytes(), memory.usedBytes() / STEP_DIVISOR);
+      boolean isReused = each.last().isReused();
+      var queue = new QueueKey(isLarge ? Optional.of(each.prefix()) : Optional.empty(), isReused);
+      long depthBytes = queueBytes.merge(queue, each.bytes(), Long::sum) - each.bytes();
+      if (depthBytes > memory.usedBytes() / KEPT_DIVISOR
+          && (!isReused || wallMs - each.last().updateMs() >= REUSED_IDLE_MS)) {
+        candidates.add(new Candidate(each, isReused ? depthBytes / REUSED_WEIGHT : depthBytes));
+      }
+    }
+    candidates.sort(Comparator.comparingLong(Candidate::depthBytes));
+    return candidates.reversed();
+  }
+}
