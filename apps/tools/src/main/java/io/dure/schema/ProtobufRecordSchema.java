@@ -169,9 +169,18 @@ final class ProtobufRecordSchema implements RecordSchema {
     int length = input.readSInt32();
     Descriptor type = select(file.getMessageTypes(), length == 0 ? 0 : input.readSInt32());
     for (int i = 1; i < length; i++) {
-      type = select(type.getNestedTypes(), input.readSInt32());
+      type = nested(type, input.readSInt32());
     }
     return type;
+  }
+
+  /** No record is the entry of a map, so such an index is from a serializer that skips those. */
+  private static Descriptor nested(Descriptor parent, int index) throws DecodingException {
+    List<Descriptor> types = parent.getNestedTypes();
+    Descriptor type = select(types, index);
+    return type.getOptions().getMapEntry()
+        ? select(types.stream().filter(it -> !it.getOptions().getMapEntry()).toList(), index)
+        : type;
   }
 
   private static Descriptor select(List<Descriptor> types, int index) throws DecodingException {

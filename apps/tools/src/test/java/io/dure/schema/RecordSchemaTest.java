@@ -131,6 +131,29 @@ class RecordSchemaTest {
   }
 
   @Test
+  void protobufMessageIndexesCountTheEntryTypesOfMaps() {
+    String schema =
+        "syntax = 'proto3'; message Outer { map<string,int32> m = 1;"
+            + " message Paid { int32 paid = 1; } message Refund { int32 refunded = 1; } }";
+
+    assertThat(json(data("PROTOBUF", schema, hex("0400020807")))).isEqualTo("{\"paid\":7}");
+    assertThat(json(data("PROTOBUF", schema, hex("0400040807")))).isEqualTo("{\"refunded\":7}");
+    assertThat(json(data("PROTOBUF", schema, hex("0400000807"))))
+        .as("from a serializer that does not count them")
+        .isEqualTo("{\"paid\":7}");
+  }
+
+  @Test
+  void protobufMapWithAnExplicitEntryTypeIsAnObject() {
+    String schema =
+        "syntax = 'proto3'; message Outer { repeated MEntry m = 1;"
+            + " message MEntry { option map_entry = true; string key = 1; int32 value = 2; } }";
+
+    assertThat(json(data("PROTOBUF", schema, hex("000a050a01611007"))))
+        .isEqualTo("{\"m\":{\"a\":7}}");
+  }
+
+  @Test
   void protobufRecordWithTooManyMessagesIsRejected() {
     assertThat(reason(node(hex("1200".repeat(200_000))))).contains("too many fields");
   }
