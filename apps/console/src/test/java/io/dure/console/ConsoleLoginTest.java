@@ -11,6 +11,7 @@ import io.dure.console.node.GroupReader;
 import io.dure.rpc.Denial;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
+import io.dure.security.TokenCheck;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -101,6 +102,24 @@ class ConsoleLoginTest {
     String cookie = response.headers().firstValue("Set-Cookie").orElseThrow();
     assertThat(cookie).contains("; HttpOnly", "; SameSite=Strict").doesNotContain("Secure");
     return new String[] {"Cookie", "other=1; " + cookie.substring(0, cookie.indexOf(';'))};
+  }
+
+  @Test
+  void bearerTokenNeedsOneListenerThatAcceptsIt() throws Exception {
+    String[] bearer = {"Authorization", "bearer token"};
+    var expired = new TokenCheck.Invalid("the token has expired");
+    assertThat(get("/api/topics", bearer).body()).contains("login required");
+
+    accounts.tokenChecks = List.of(expired, new TokenCheck.Undecided());
+    assertThat(get("/api/topics", bearer).statusCode()).isEqualTo(503);
+
+    accounts.tokenChecks = List.of(expired, new TokenCheck.Valid("ann"));
+    assertThat(get("/api/topics", bearer).body())
+        .contains("\"shown\"")
+        .doesNotContain("\"hidden\"");
+
+    accounts.tokenChecks = List.of(expired);
+    assertThat(get("/api/topics", bearer).body()).contains(expired.reason());
   }
 
   @Test

@@ -106,7 +106,11 @@ final class NodeConsole {
         ? Optional.of(
             new ConsoleSettings.Login(
                 new NodeAccounts(
-                    listeners.passwords(), listeners.loginCertificates(), hasAuthorizer, handlers),
+                    listeners.passwords(),
+                    listeners.logins(),
+                    listeners.loginCertificates(),
+                    hasAuthorizer,
+                    handlers),
                 config.get(NodeKeys.CONSOLE_METRICS_LOGIN)))
         : Optional.empty();
   }

@@ -7,11 +7,13 @@ import io.dure.console.login.ConsoleUser;
 import io.dure.console.login.PasswordLogin;
 import io.dure.console.login.PasswordLogin.Outcome;
 import io.dure.console.login.Sessions;
+import io.dure.security.TokenCheck;
 import io.dure.text.JsonWriter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -19,13 +21,12 @@ import java.util.stream.Stream;
 
 /**
  * Authenticates HTTP requests by session cookie, by user name and password (HTTP Basic, for
- * programs), or by client certificate. Serves {@code /api/login} and {@code /api/logout}.
+ * programs), by bearer token, or by client certificate. Serves {@code /api/login} and {@code
+ * /api/logout}.
  */
 public final class HttpLogin {
   /** The value of {@link OriginCheck#OUR_HEADER} when the requesting page has no user activity. */
   private static final String IDLE = "idle";
-
-  private static final String BASIC = "Basic ";
 
   private final Accounts accounts;
   private final PasswordLogin passwords;
@@ -73,16 +74,45 @@ public final class HttpLogin {
     if (user.isPresent()) {
       return new Admission.Known(new ConsoleUser("User:" + user.get(), host, true));
     }
-    Optional<String> given =
-        header(exchange, "Authorization")
-            .filter(value -> value.regionMatches(true, 0, BASIC, 0, BASIC.length()))
-            .map(value -> value.substring(BASIC.length()).strip());
+    Optional<String> given = credentials(exchange, "Basic ");
     if (given.isPresent()) {
       return byPassword(given.get(), host, page);
+    }
+    List<TokenCheck> checks =
+        credentials(exchange, "Bearer ").map(accounts::checkToken).orElse(List.of());
+    if (!checks.isEmpty()) {
+      return byToken(checks, host);
     }
     return certificate(exchange)
         .<Admission>map(principal -> new Admission.Known(new ConsoleUser(principal, host, false)))
         .orElseGet(() -> new Admission.Rejected(unauthorized("login required", page)));
+  }
+
+  private static Optional<String> credentials(HttpExchange exchange, String scheme) {
+    return header(exchange, "Authorization")
+        .filter(value -> value.regionMatches(true, 0, scheme, 0, scheme.length()))
+        .map(value -> value.substring(scheme.length()).strip());
+  }
+
+  /** A token starts no session, so its user is admitted only until it expires. */
+  private static Admission byToken(List<TokenCheck> checks, String host) {
+    var reasons = new LinkedHashSet<String>();
+    for (TokenCheck check : checks) {
+      switch (check) {
+        case TokenCheck.Valid(String user) -> {
+          return new Admission.Known(new ConsoleUser(ConsoleUser.USER_TYPE + user, host, false));
+        }
+        case TokenCheck.Invalid(String reason) -> reasons.add(reason);
+        case TokenCheck.Undecided _ -> {}
+      }
+    }
+    return new Admission.Rejected(
+        checks.contains(new TokenCheck.Undecided())
+            ? Response.rejected(
+                503,
+                "this broker has not loaded the keys of the token issuer; its log has the cause")
+            : Response.rejected(401, "invalid token: " + String.join("; ", reasons))
+                .with("WWW-Authenticate", "Bearer realm=\"Dure\", error=\"invalid_token\""));
   }
 
   private Admission byPassword(String given, String host, String page) {

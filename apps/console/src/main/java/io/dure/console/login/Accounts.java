@@ -1,6 +1,7 @@
 package io.dure.console.login;
 
 import io.dure.metadata.Access;
+import io.dure.security.TokenCheck;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,9 @@ public interface Accounts {
    * for an unknown user.
    */
   Check check(String user, String password);
+
+  /** Verifies a bearer token, and returns the result of each listener that accepts such tokens. */
+  List<TokenCheck> checkToken(String token);
 
   /**
    * Returns a string that changes whenever the user's password changes, or empty if the user does

@@ -10,6 +10,7 @@ import io.dure.security.ClientPermissions;
 import io.dure.security.PermissionType;
 import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
+import io.dure.security.TokenCheck;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,7 @@ public class FakeAccounts implements Accounts {
   public final List<String> denied = new CopyOnWriteArrayList<>();
 
   public volatile boolean hasCaughtUp = true;
+  public volatile List<TokenCheck> tokenChecks = List.of();
   private volatile AclSet acls = AclSet.EMPTY;
 
   public void allow(String user, AclOperation operation, ResourceType type, String name) {
@@ -47,6 +49,11 @@ public class FakeAccounts implements Accounts {
       return Check.RIGHT;
     }
     return hasCaughtUp ? Check.WRONG : Check.UNDECIDED;
+  }
+
+  @Override
+  public List<TokenCheck> checkToken(String token) {
+    return tokenChecks;
   }
 
   @Override

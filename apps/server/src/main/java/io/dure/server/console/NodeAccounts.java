@@ -3,16 +3,18 @@ package io.dure.server.console;
 import io.dure.broker.ApiHandlers;
 import io.dure.console.login.Accounts;
 import io.dure.metadata.Access;
+import io.dure.net.login.Logins;
 import io.dure.net.login.UserPasswords;
 import io.dure.net.tls.Tls;
+import io.dure.security.TokenCheck;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The cluster's users as seen by the console. They log in with their SASL passwords and have the
- * same permissions as their Kafka clients. Thread-safe.
+ * The cluster's users as seen by the console. They log in with their SASL passwords or tokens, and
+ * have the same permissions as their Kafka clients. Thread-safe.
  *
  * @param certificates the TLS settings if client certificates authenticate users on the broker's
  *     port, otherwise empty
@@ -20,6 +22,7 @@ import java.util.function.Supplier;
  */
 public record NodeAccounts(
     UserPasswords passwords,
+    List<Logins> listeners,
     Optional<Tls> certificates,
     boolean hasAuthorizer,
     Supplier<Optional<ApiHandlers>> handlers)
@@ -32,6 +35,11 @@ public record NodeAccounts(
       case WRONG -> Check.WRONG;
       case UNDECIDED -> Check.UNDECIDED;
     };
+  }
+
+  @Override
+  public List<TokenCheck> checkToken(String token) {
+    return listeners.stream().flatMap(it -> it.checkToken(token).stream()).toList();
   }
 
   @Override

@@ -130,6 +130,11 @@ public final class ServerListeners {
     return securities.stream().anyMatch(each -> each.logins().isPresent());
   }
 
+  /** Returns the users and mechanisms of each SASL listener. */
+  public List<Logins> logins() {
+    return securities.stream().flatMap(each -> each.logins().stream()).toList();
+  }
+
   /** Returns the users of the first SASL listener. */
   public UserPasswords passwords() {
     return passwords;

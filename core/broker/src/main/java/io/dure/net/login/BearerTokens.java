@@ -1,5 +1,6 @@
 package io.dure.net.login;
 
+import io.dure.security.TokenCheck;
 import java.security.GeneralSecurityException;
 import java.util.HashMap;
 import java.util.List;
@@ -94,5 +95,16 @@ final class BearerTokens {
   /** Returns the verifier, or empty until the keys have been loaded. */
   Optional<JwtVerifier> validator() {
     return validator;
+  }
+
+  TokenCheck check(String token) {
+    return validator
+        .<TokenCheck>map(it ->
+            switch (it.verify(token)) {
+              case JwtVerifier.Result.Valid(var valid) ->
+                  new TokenCheck.Valid(valid.principalName());
+              case JwtVerifier.Result.Invalid(String reason) -> new TokenCheck.Invalid(reason);
+            })
+        .orElseGet(TokenCheck.Undecided::new);
   }
 }

@@ -1,6 +1,7 @@
 package io.dure.net.login;
 
 import io.dure.base.Clock;
+import io.dure.security.TokenCheck;
 import java.security.GeneralSecurityException;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -119,6 +120,11 @@ public final class Logins {
 
   public UserPasswords passwords() {
     return passwords;
+  }
+
+  /** Verifies a token outside of SASL. Returns empty if the listener has no OAUTHBEARER. */
+  public Optional<TokenCheck> checkToken(String token) {
+    return tokens.map(it -> it.check(token));
   }
 
   public LoginSettings settings() {

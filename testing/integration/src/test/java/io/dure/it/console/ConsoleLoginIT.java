@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.dure.it.fixture.BrokerFork;
 import io.dure.it.fixture.ClusterFork;
+import io.dure.net.login.TokenIssuer;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -14,6 +15,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +58,38 @@ class ConsoleLoginIT {
         Base64.getEncoder().encodeToString((user + ":secret").getBytes(StandardCharsets.UTF_8));
     return HttpRequest.newBuilder(URI.create(broker.console() + path))
         .header("Authorization", "Basic " + login);
+  }
+
+  @Test
+  void consoleAcceptsTheTokensOfTheBrokersIssuer(
+      @TempDir Path directory, @TempDir Path own, @TempDir Path foreign) throws Exception {
+    var issuer = TokenIssuer.create(own);
+    var settings =
+        new ArrayList<>(
+            List.of(
+                "console=127.0.0.1:0",
+                "listeners=SASL_PLAINTEXT://127.0.0.1:{port}",
+                "sasl.enabled.mechanisms=PLAIN,OAUTHBEARER",
+                "listener.name.sasl_plaintext.plain.sasl.jaas.config="
+                    + LOGIN
+                    + " user_admin=secret;",
+                "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "super.users=User:admin"));
+    issuer.settings().forEach((key, value) -> settings.add(key + "=" + value));
+    try (ClusterFork cluster = ClusterFork.start(1, directory, settings.toArray(String[]::new))) {
+      BrokerFork broker = cluster.broker(1);
+
+      await().atMost(TIMEOUT).until(() -> metricsStatus(broker, issuer.token("admin")) == 200);
+      assertThat(metricsStatus(broker, issuer.token("ann"))).isEqualTo(403);
+      assertThat(metricsStatus(broker, TokenIssuer.create(foreign).token("admin"))).isEqualTo(401);
+      assertThat(metricsStatus(broker, "not.a.token")).isEqualTo(401);
+    }
+  }
+
+  private int metricsStatus(BrokerFork broker, String token) throws Exception {
+    return send(HttpRequest.newBuilder(URI.create(broker.console() + "/metrics"))
+            .header("Authorization", "Bearer " + token))
+        .statusCode();
   }
 
   @Test
