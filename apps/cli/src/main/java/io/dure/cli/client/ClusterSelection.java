@@ -84,10 +84,15 @@ public record ClusterSelection(
     }
   }
 
-  /** Appends Kafka's default port to each of the comma-separated addresses that has no port. */
+  /**
+   * Converts comma-separated addresses to {@code HOST:PORT}. As in Kafka's clients, a listener name
+   * and empty entries are ignored, and an empty host is the local one. The port is optional.
+   */
   public static String withPorts(String addresses) {
     return Stream.of(addresses.split(",", -1))
-        .map(each -> each.strip().replaceFirst("^\\w+://", ""))
+        .filter(each -> !each.isBlank())
+        .map(each -> each.strip().replaceFirst("^[\\w.%-]*://", ""))
+        .map(each -> each.replaceFirst("^(\\[])?(?=:\\d+$)", "localhost"))
         .map(each -> each.matches("[^:]+|\\[.+]") ? each + ":" + DEFAULT_PORT : each)
         .collect(Collectors.joining(","));
   }

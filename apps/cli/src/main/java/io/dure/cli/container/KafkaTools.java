@@ -1,5 +1,6 @@
 package io.dure.cli.container;
 
+import io.dure.cli.client.ClusterSelection;
 import io.dure.cli.container.Translation.Cluster;
 import io.dure.cli.container.Translation.Offline;
 import io.dure.cli.container.Translation.Online;
@@ -186,7 +187,7 @@ public final class KafkaTools {
 
   private static List<String> connection(String servers, Optional<String> clientFile) {
     return Stream.concat(
-            Stream.of("--bootstrap=" + servers.replaceAll("[\\w-]+://|\\s", "")),
+            Stream.of("--bootstrap=" + ClusterSelection.withPorts(servers)),
             clientFile.map(file -> "--command-config=" + file).stream())
         .toList();
   }

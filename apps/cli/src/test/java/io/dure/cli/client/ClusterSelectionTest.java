@@ -94,4 +94,10 @@ class ClusterSelectionTest {
     assertThat(ClusterSelection.withPorts("SASL_SSL://a:9093, PLAINTEXT://b"))
         .isEqualTo("a:9093,b:9092");
   }
+
+  @Test
+  void everyAddressOfKafkasClientsIsAccepted() {
+    assertThat(ClusterSelection.withPorts(":1,PLAINTEXT://:2,,my-net.1://a:3,::1:4,[]:5,"))
+        .isEqualTo("localhost:1,localhost:2,a:3,::1:4,localhost:5");
+  }
 }
