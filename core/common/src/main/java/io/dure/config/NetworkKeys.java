@@ -45,10 +45,11 @@ public final class NetworkKeys {
       KEYS.node("connections.max.idle.ms", int64(1_000).in("ms").orNone(Long.MAX_VALUE), 600_000L)
           .text("The time after which an idle client connection is closed. -1 means never.");
   public static final Setting<Integer> MAX_CONNECTIONS =
-      KEYS.broker("max.connections", int32(0), 10_000)
+      KEYS.broker("max.connections", int32(0), Integer.MAX_VALUE)
           .text(
-              "The maximum number of connections; further ones are closed. Capped at two"
-                  + " thirds of the open file limit (ulimit -n).");
+              "The maximum number of connections; further ones are closed. The default means one"
+                  + " per 24 KiB of heap, and at least 10,000. Any value is capped at two thirds of"
+                  + " the open file limit (ulimit -n).");
   public static final Setting<Integer> MAX_CONNECTIONS_PER_IP =
       KEYS.broker("max.connections.per.ip", int32(0), Integer.MAX_VALUE)
           .requires(Feature.DURE_VERSION, 1)

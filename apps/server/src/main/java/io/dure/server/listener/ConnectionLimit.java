@@ -21,22 +21,32 @@ public final class ConnectionLimit {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
   private static final Pattern OPEN_FILES = Pattern.compile("Max open files\\s+(\\d+)\\s.*");
 
+  /** Idle connections with TLS and SASL then take at most a quarter of the heap. */
+  private static final int HEAP_BYTES_PER_CONNECTION = 24 << 10;
+
+  private static final int MIN_DEFAULT = 10_000;
+
+  private final int fittingHeap;
   private final OptionalLong openFiles;
   private long lastLogged = -1;
 
   /**
    * @param openFiles the open file limit; empty if it is unlimited or unknown
    */
-  ConnectionLimit(OptionalLong openFiles) {
+  ConnectionLimit(OptionalLong openFiles, long heapBytes) {
+    this.fittingHeap =
+        Math.clamp(heapBytes / HEAP_BYTES_PER_CONNECTION, MIN_DEFAULT, Integer.MAX_VALUE);
     this.openFiles = openFiles;
   }
 
   /** Creates an instance with the limit of this process. */
   public static ConnectionLimit ofThisProcess() {
+    long heapBytes = Runtime.getRuntime().maxMemory();
     try {
-      return new ConnectionLimit(openFiles(Files.readAllLines(Path.of("/proc/self/limits"))));
+      return new ConnectionLimit(
+          openFiles(Files.readAllLines(Path.of("/proc/self/limits"))), heapBytes);
     } catch (IOException e) {
-      return new ConnectionLimit(openFilesFromJvm());
+      return new ConnectionLimit(openFilesFromJvm(), heapBytes);
     }
   }
 
@@ -71,11 +81,12 @@ public final class ConnectionLimit {
   }
 
   /**
-   * Returns {@code wanted}, capped at two thirds of the open file limit; the rest is reserved for
-   * segments. A reduction is logged once per value. {@link Integer#MAX_VALUE}, Kafka's default,
-   * means as many as possible and is not logged.
+   * Returns the setting, capped at two thirds of the open file limit; the rest is reserved for
+   * segments. A reduction is logged once per value. {@link Integer#MAX_VALUE}, the default, means
+   * as many as fit the heap, and is not logged.
    */
-  public int limitFor(int wanted) {
+  public int limitFor(int setting) {
+    int wanted = setting == Integer.MAX_VALUE ? fittingHeap : setting;
     if (openFiles.isEmpty()) {
       return wanted;
     }
@@ -84,7 +95,7 @@ public final class ConnectionLimit {
     if (wanted <= most) {
       return wanted;
     }
-    if (lastLogged != wanted && wanted != Integer.MAX_VALUE) {
+    if (lastLogged != wanted && setting != Integer.MAX_VALUE) {
       lastLogged = wanted;
       LOG.warn(
           "max.connections is {}, but the open file limit is {} and log segments also need"

@@ -2,6 +2,7 @@ package io.dure.server.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.config.NetworkKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.condition.OS;
 class ConnectionLimitTest {
   @Test
   void oneThirdOfFileDescriptorsIsReservedForSegments() {
-    var limit = new ConnectionLimit(OptionalLong.of(1_024));
+    var limit = new ConnectionLimit(OptionalLong.of(1_024), 1L << 30);
 
     assertThat(limit.limitFor(10_000)).isEqualTo(683);
     assertThat(limit.limitFor(683)).isEqualTo(683);
@@ -25,7 +26,17 @@ class ConnectionLimitTest {
 
   @Test
   void connectionsAreNotCappedWithoutOpenFileLimit() {
-    assertThat(new ConnectionLimit(OptionalLong.empty()).limitFor(10_000)).isEqualTo(10_000);
+    assertThat(new ConnectionLimit(OptionalLong.empty(), 1L << 30).limitFor(90_000))
+        .isEqualTo(90_000);
+  }
+
+  @Test
+  void defaultGrowsWithTheHeap() {
+    int standard = NetworkKeys.MAX_CONNECTIONS.parsedDefault();
+    OptionalLong files = OptionalLong.of(1 << 20);
+
+    assertThat(new ConnectionLimit(files, 64 << 20).limitFor(standard)).isEqualTo(10_000);
+    assertThat(new ConnectionLimit(files, 1 << 30).limitFor(standard)).isEqualTo(43_690);
   }
 
   @Test
