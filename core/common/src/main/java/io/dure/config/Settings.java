@@ -27,6 +27,7 @@ public final class Settings {
           TlsKeys.KEYS,
           SaslKeys.KEYS,
           OAuthKeys.KEYS,
+          TuningKeys.KEYS,
           TopicKeys.KEYS,
           GroupKeys.KEYS,
           ShareGroupKeys.KEYS,

@@ -199,9 +199,10 @@ public final class TopicKeys {
           .requires(Feature.RESTORE_VERSION, 1)
           .text("The time during which a deleted topic can be restored. 0 erases it immediately.");
   public static final Setting<Long> RETENTION_BYTES =
-      KEYS.topic("retention.bytes", int64(-1), -1)
+      KEYS.topic("retention.bytes", int64(Long.MIN_VALUE), -1)
           .with(MIRRORED)
-          .text("The partition size above which old records are deleted. -1 means no limit.");
+          .requires(Feature.DURE_VERSION, 3, bytes -> bytes < -1)
+          .text("The partition size above which old records are deleted. Negative for no limit.");
   public static final Setting<Long> RETENTION_MS =
       KEYS.topic("retention.ms", int64(-1), 604_800_000)
           .with(MIRRORED)

@@ -77,10 +77,9 @@ public final class Config {
 
   static Config of(Map<String, String> written, Sizing.Machine machine) throws ConfigException {
     List<String> notices = new ArrayList<>();
+    ShareStartupSettings.check(written);
     Map<String, String> asGiven =
-        VoterSettings.prepare(
-            ShareStartupSettings.correct(
-                LimitedSettings.limit(written, notices::add), notices::add));
+        VoterSettings.prepare(LimitedSettings.limit(written, notices::add));
     var values = new HashMap<String, Object>();
     var kafka = new KafkaListeners(asGiven);
     var read = new HashSet<String>();

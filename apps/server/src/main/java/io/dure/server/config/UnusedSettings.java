@@ -6,6 +6,7 @@ import io.dure.config.ConfigException;
 import io.dure.config.Scope;
 import io.dure.config.Setting;
 import io.dure.config.Settings;
+import io.dure.config.TuningKeys;
 import io.dure.text.SimilarName;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -32,6 +33,7 @@ final class UnusedSettings {
           + " are acknowledged by a majority";
   private static final String DEFAULT_QUOTAS =
       "quotas are set at runtime; set the default quota with " + DURE + " quota set --user '*'";
+  private static final String NOT_NEEDED = "not needed by Dure; no action is required";
   private static final String NOT_TIERED = "tiered storage is available whenever backup.url is set";
 
   private static final Map<String, String> ADVICE =
@@ -121,6 +123,9 @@ final class UnusedSettings {
     if (known != null) {
       return known;
     }
+    if (TuningKeys.KEYS.settings().stream().anyMatch(it -> it.key().equals(key))) {
+      return NOT_NEEDED;
+    }
     Optional<String> reason =
         Settings.find(Scope.BROKER, key)
             .or(() -> Settings.find(Scope.NODE, key))
@@ -137,7 +142,7 @@ final class UnusedSettings {
           : "dynamic setting; set it at runtime with " + DURE + " config set broker all KEY=VALUE";
     }
     if (kafka.has(key) || key.startsWith("zookeeper.")) {
-      return "not needed by Dure; no action is required";
+      return NOT_NEEDED;
     }
     return similar(kafka, key)
         .map(name -> "unknown setting; did you mean " + name + "?")

@@ -1,10 +1,12 @@
 package io.dure.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.config.ConfigException;
 import io.dure.config.Setting;
 import io.dure.config.ShareKeys;
+import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,30 +44,24 @@ class ShareStartupSettingsTest {
     assertThat(config.notices()).isEmpty();
   }
 
-  /** Earlier releases started with each of these values. */
   @ParameterizedTest
   @CsvSource({
-    "max.size, many, max.size, 200",
-    "max.size, 0, max.size, 200",
-    "max.size, 5000, max.size, 1000",
-    "record.lock.duration.ms, 5000, min.record.lock.duration.ms, 5000",
-    "session.timeout.ms, 90000, max.session.timeout.ms, 90000",
-    "min.session.timeout.ms, 70000, max.session.timeout.ms, 70000",
-    "max.heartbeat.interval.ms, 1000, heartbeat.interval.ms, 1000",
-    "session.timeout.ms, 3000, heartbeat.interval.ms, 1000"
+    "max.size, many",
+    "max.size, 0",
+    "max.size, 5000",
+    "record.lock.duration.ms, 5000",
+    "session.timeout.ms, 90000",
+    "min.session.timeout.ms, 70000",
+    "max.heartbeat.interval.ms, 1000",
+    "session.timeout.ms, 3000"
   })
-  void unusableValueIsCorrectedAndReported(String key, String value, String other, String expected)
-      throws ConfigException {
-    Config config = Config.of(Map.of("group.share." + key, value));
+  void unusableValueIsRejected(String key, String value) {
+    var given = new HashMap<>(Map.of("group.share.min.session.timeout.ms", "1000"));
+    given.put("group.share." + key, value);
 
-    assertThat(ShareKeys.KEYS.valuesOf(config::get))
-        .containsEntry("group.share." + other, expected);
-    assertThat(config.notices())
-        .anyMatch(it -> it.startsWith("group.share." + other) && it.endsWith("using " + expected));
-    for (ShareKeys.Bounded each : ShareKeys.BOUNDED) {
-      assertThat(config.get(each.standard()))
-          .isBetween(config.get(each.min()), config.get(each.max()));
-    }
+    assertThatThrownBy(() -> Config.of(given))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining("group.share." + key + "=" + value);
   }
 
   @Test
@@ -76,7 +72,6 @@ class ShareStartupSettingsTest {
                 "share.coordinator.state.topic.min.isr", "1",
                 "group.share.assignors", "simple",
                 "group.share.enable", "true",
-                "group.share.max.size", "",
                 "group.coordinator.rebalance.protocols", "classic,consumer,share"));
 
     assertThat(config.ignoredKeys())

@@ -190,6 +190,9 @@ final class RecordValidator {
             && (rules.appendTime()
                 || BatchFormat.maxTimestamp(batch, batch.position()) == NO_TIMESTAMP);
 
+    /** As in Kafka, the limits apply to the header's timestamp in a batch with that claim. */
+    private final boolean checksHeader = BatchFormat.hasAppendTime(batch, batch.position());
+
     private final List<RecordError> errors = new ArrayList<>(0);
     private Optional<String> misplaced = Optional.empty();
     private long newestMs = NO_TIMESTAMP;
@@ -202,14 +205,16 @@ final class RecordValidator {
       if (offsetDelta != index && misplaced.isEmpty()) {
         misplaced = Optional.of("record " + index + " has the offset delta " + offsetDelta);
       }
+      long checkedMs =
+          checksHeader ? BatchFormat.maxTimestamp(batch, batch.position()) : timestampMs;
       if (!hasKey && rules.requiresKeys()) {
         if (errorCount++ < MAX_LISTED) {
           errors.add(new RecordError(index, missingKey()));
         }
-      } else if (hasInvalidTimestampType || isOutOfRange(timestampMs)) {
+      } else if (hasInvalidTimestampType || isOutOfRange(checkedMs)) {
         hasInvalidTimestamp = true;
         if (errorCount++ < MAX_LISTED) {
-          errors.add(new RecordError(index, invalidTimestamp(index, timestampMs)));
+          errors.add(new RecordError(index, invalidTimestamp(index, checkedMs)));
         }
       }
     }

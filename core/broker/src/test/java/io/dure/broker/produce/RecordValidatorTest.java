@@ -164,6 +164,14 @@ class RecordValidatorTest {
   }
 
   @Test
+  void limitsApplyToTheHeaderOfABatchThatClaimsTheLogAppendTime() {
+    ByteBuffer batch = batch();
+    BatchFormat.stampAppendTime(batch, 0, Long.MAX_VALUE);
+
+    assertThat(rejected(batch, Map.of()).error()).isEqualTo(WireError.INVALID_TIMESTAMP);
+  }
+
+  @Test
   void recompressionStopsAtTheSizeLimit() {
     var value = new byte[100_000];
     new Random(1).nextBytes(value);

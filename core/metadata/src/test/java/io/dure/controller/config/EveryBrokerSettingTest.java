@@ -7,10 +7,12 @@ import io.dure.config.Scope;
 import io.dure.config.Setting;
 import io.dure.config.Settings;
 import io.dure.config.TopicKeys;
+import io.dure.config.TuningKeys;
 import io.dure.controller.TestCluster;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.metadata.ConfigResource;
+import io.dure.metadata.FeatureLevel;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -20,9 +22,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Verifies that every dynamic broker setting of Apache Kafka is either accepted and applied, or
- * rejected with a reason. The list comes from Kafka's {@code DynamicBrokerConfig} and omits the TLS
- * and SASL settings, which cannot be changed dynamically.
+ * Verifies that every dynamic broker setting of Apache Kafka is applied, accepted with a warning,
+ * or rejected with a reason. The list comes from Kafka's {@code DynamicBrokerConfig} and omits the
+ * TLS and SASL settings, which cannot be changed dynamically.
  */
 class EveryBrokerSettingTest {
   /** Topic defaults and replication throttle rates. */
@@ -86,40 +88,18 @@ class EveryBrokerSettingTest {
    */
   private static final String ACCEPTED_FOR_TOOLS = BalanceKeys.DIRECTORY_THROTTLE.key();
 
-  /**
-   * Settings for components that Dure does not have or that are sized at startup. Storing them
-   * would have no effect.
-   */
+  /** Settings that only a restart changes, or whose effect an operator would rely on. */
   private static final List<String> REJECTED =
       List.of(
-          "background.threads",
           "config.providers",
           "cordoned.log.dirs",
-          "follower.fetch.last.tiered.offset.enable",
-          "group.coordinator.cached.buffer.max.bytes",
           "group.share.assignment.interval.ms",
           "group.streams.assignment.interval.ms",
           "listener.security.protocol.map",
           "listeners",
-          "log.cleaner.dedupe.buffer.size",
-          "log.cleaner.io.buffer.load.factor",
-          "log.cleaner.io.buffer.size",
-          "log.cleaner.io.max.bytes.per.second",
-          "log.cleaner.threads",
           "metric.reporters",
-          "num.io.threads",
           "num.network.threads",
-          "num.recovery.threads.per.data.dir",
-          "num.replica.fetchers",
           "principal.builder.class",
-          "remote.fetch.max.wait.ms",
-          "remote.list.offsets.request.timeout.ms",
-          "remote.log.index.file.cache.total.size.bytes",
-          "remote.log.manager.copier.thread.pool.size",
-          "remote.log.manager.expiration.thread.pool.size",
-          "remote.log.manager.follower.thread.pool.size",
-          "remote.log.reader.threads",
-          "share.coordinator.cached.buffer.max.bytes",
           "ssl.keystore.location",
           "transaction.partition.verification.enable");
 
@@ -157,6 +137,25 @@ class EveryBrokerSettingTest {
         .hasSize(isRate ? 0 : 1);
   }
 
+  @Test
+  void tuningSettingIsValidatedAndAcceptedOnceEveryControllerKnowsIt() {
+    for (Setting<?> each : TuningKeys.KEYS.settings()) {
+      assertThat(set(each.key(), each.defaultValue()).isDone()).as(each.key()).isTrue();
+      assertThat(set(each.key(), "many").isDone()).as(each.key()).isFalse();
+      assertThat(FeatureLevel.ofSetting(each.key(), Optional.of(each.defaultValue())))
+          .isEqualTo(FeatureLevel.RELEASE_0_4);
+    }
+  }
+
+  @Test
+  void anyNegativeRetentionSizeIsAcceptedOnceEveryBrokerCanReadIt() {
+    String key = "log.retention.bytes";
+
+    assertThat(set(key, "-5").isDone()).isTrue();
+    assertThat(FeatureLevel.ofSetting(key, Optional.of("-5"))).isEqualTo(FeatureLevel.RELEASE_0_4);
+    assertThat(FeatureLevel.ofSetting(key, Optional.of("-1"))).isEqualTo(FeatureLevel.BASE);
+  }
+
   static Stream<String> rejected() {
     return REJECTED.stream();
   }
@@ -175,6 +174,7 @@ class EveryBrokerSettingTest {
     var others = new TreeSet<String>();
     Settings.of(Scope.BROKER).forEach(key -> others.add(key.key()));
     ACCEPTED.forEach(others::remove);
+    TuningKeys.KEYS.settings().forEach(it -> others.remove(it.key()));
     assertThat(others).containsAll(BROKER_SETTINGS);
     BROKER_SETTINGS.forEach(others::remove);
     assertThat(others.remove(ACCEPTED_FOR_TOOLS)).isTrue();

@@ -60,7 +60,7 @@ public record CopiedSettings(
         }
       }
     }
-    // Kafka accepts any negative size as unlimited, and smaller segments before 4.0.
+    // Other negative sizes need dure.version 3, and Kafka before 4.0 accepts smaller segments.
     raise(values, TopicKeys.RETENTION_BYTES.key(), -1);
     raise(values, TopicKeys.SEGMENT_BYTES.key(), MIN_SEGMENT_BYTES);
     List<Setting<?>> own = new ArrayList<>(List.of(TopicKeys.DELETION_PROTECTION));

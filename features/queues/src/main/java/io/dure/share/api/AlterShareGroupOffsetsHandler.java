@@ -15,7 +15,6 @@ import io.dure.wire.WireError;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
@@ -55,7 +54,9 @@ final class AlterShareGroupOffsetsHandler
     commands.unlessCyclic(
         request.groupId(),
         response.responses().stream()
-            .filter(it -> !it.topicId().equals(Uuid.ZERO_UUID))
+            .filter(it ->
+                it.partitions().stream()
+                    .anyMatch(each -> each.errorCode() == WireError.NONE.code()))
             .map(AlterShareGroupOffsetsResponseTopic::topicName)
             .toList(),
         context.loop(),
@@ -82,9 +83,7 @@ final class AlterShareGroupOffsetsHandler
     String name = topic.topicName();
     OffsetTopic known = OffsetTopic.named(name, cluster.image().topic(name), context.access());
     var response = new AlterShareGroupOffsetsResponseTopic().setTopicName(name);
-    if (known.rejection() == WireError.NONE) {
-      response.setTopicId(Ids.wire(known.image().orElseThrow().id()));
-    }
+    known.image().ifPresent(it -> response.setTopicId(Ids.wire(it.id())));
     for (var partition : topic.partitions()) {
       int index = partition.partitionIndex();
       WireError error = known.rejectionOf(index);
