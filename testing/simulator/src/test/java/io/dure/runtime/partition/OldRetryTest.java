@@ -13,6 +13,7 @@ import io.dure.sim.SimCluster;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -135,7 +136,9 @@ class OldRetryTest {
 
   @Test
   void secondBatchDoesNotOvertakeOneThatAnEstablishedLeaderHasRejected() {
-    partition = new PartitionId(client.createTopic("pair", 1, 2), 0);
+    partition =
+        new PartitionId(
+            client.createTopic("pair", 1, 2, Map.of("min.insync.replicas", Optional.of("2"))), 0);
     cluster.runForMs(60_000);
     NodeId leader = client.awaitLeader(partition);
     List<NodeId> replicas =
