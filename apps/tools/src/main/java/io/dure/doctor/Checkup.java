@@ -68,6 +68,7 @@ public final class Checkup {
     checkup.findings.addAll(QuotaCheck.of(observations));
     checkup.noteTopics(Code.ACKNOWLEDGED_UNFLUSHED, Partition::unflushed);
     checkup.noteTopics(Code.MIN_INSYNC_BELOW_MAJORITY, Checkup::understatesQuorum);
+    checkup.twoReplicas();
     checkup.openAccess();
     checkup.findings.addAll(RackCheck.of(observations));
     checkup.findings.addAll(MemoryCheck.of(observations.memory()));
@@ -318,8 +319,23 @@ public final class Checkup {
     }
   }
 
+  /** Names the topics with two replicas for which no operator has chosen what a failure costs. */
+  private void twoReplicas() {
+    Predicate<Partition> isPair = it -> it.replicas().size() == 2 && !it.moving();
+    noteTopics(
+        Code.BOTH_REPLICAS_REQUIRED,
+        isPair.and(it -> it.requiresBoth() && it.minInSync().orElse(1) == 1));
+    if (live.size() > 2) {
+      noteTopics(
+          Code.TWO_REPLICAS,
+          isPair.and(it ->
+              !it.requiresBoth() && it.minInSync().isEmpty() && !it.topic().startsWith("__")));
+    }
+  }
+
   private static boolean understatesQuorum(Partition partition) {
-    return partition.minInSync().filter(it -> it <= partition.replicas().size() / 2).isPresent();
+    return partition.replicas().size() > 2
+        && partition.minInSync().filter(it -> it <= partition.replicas().size() / 2).isPresent();
   }
 
   private void noteTopics(Code code, Predicate<Partition> isAffected) {

@@ -104,7 +104,7 @@ final class EnglishFindings {
       case PARTITION_OFFLINE ->
           new FindingText(
               "{count} {count:partition has|partitions have} no leader: {partitions}.",
-              "A leader election requires a majority of a partition's replicas. Start the"
+              "A leader election requires a majority of a partition's replicas, or the one of two that continued alone. Start the"
                   + " {brokers:broker|brokers} with the missing replicas: {brokers}. After an"
                   + " unclean shutdown, a bare majority waits up to unclean.restart.wait.ms for"
                   + " another replica. If the replicas have lost their records, run: "
@@ -309,6 +309,22 @@ final class EnglishFindings {
               "Replicas move to a new broker automatically. "
                   + DURE
                   + " broker balance --dry-run shows the planned moves.");
+      case WRITES_ON_ONE_DISK ->
+          new FindingText(
+              "{count} {count:partition stores|partitions store} new records on one disk only: {partitions}.",
+              "The second replica, on {brokers:broker|brokers} {brokers}, is offline or behind. Start it, or check its disk and network, and stop no other broker until it has caught up.");
+      case TWO_REPLICAS ->
+          new FindingText(
+              "{count} {count:topic has|topics have} two replicas: {topics}. While one is offline, new records are on one disk only, unless min.insync.replicas stops the writes.",
+              "Use three replicas with "
+                  + DURE
+                  + " topic reassign NAME -r 3. Otherwise, set the topic's min.insync.replicas to 1 to accept this, or to 2 to stop the writes.");
+      case BOTH_REPLICAS_REQUIRED ->
+          new FindingText(
+              "{count} {count:topic|topics} from before release 0.4.0 {count:rejects|reject} writes while one of two replicas is offline: {topics}.",
+              "To keep this, set the topic's min.insync.replicas to 2. To continue on one disk instead, finalize the upgrade, and then run: "
+                  + DURE
+                  + " config set topic TOPIC min.insync.replicas=1");
       case SINGLE_COPY ->
           new FindingText(
               "{count} {count:topic has|topics have} only one replica: {topics}. Losing a"

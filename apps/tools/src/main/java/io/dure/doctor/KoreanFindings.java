@@ -267,6 +267,21 @@ final class KoreanFindings {
               "새 브로커에는 복제본이 자동으로 이동합니다. "
                   + DURE
                   + " broker balance --dry-run 명령으로 이동 계획을 확인할 수 있습니다.");
+      case WRITES_ON_ONE_DISK ->
+          new FindingText(
+              "파티션 {count}개가 새 레코드를 디스크 하나에만 저장하고 있습니다: {partitions}.",
+              "브로커 {brokers}의 두 번째 복제본이 오프라인이거나 뒤처져 있습니다. 브로커를 시작하거나 디스크와 네트워크를 확인하고, 따라잡을 때까지 다른 브로커를 중지하지 마세요.");
+      case TWO_REPLICAS ->
+          new FindingText(
+              "토픽 {count}개의 복제본이 두 개입니다: {topics}. min.insync.replicas로 쓰기를 막지 않으면, 하나가 오프라인인 동안 새 레코드는 디스크 하나에만 저장됩니다.",
+              DURE
+                  + " topic reassign NAME -r 3 명령으로 복제본을 세 개로 늘리세요. 또는 토픽의 min.insync.replicas를 1(그대로 허용)이나 2(쓰기 중단)로 설정하세요.");
+      case BOTH_REPLICAS_REQUIRED ->
+          new FindingText(
+              "0.4.0 이전에 만든 토픽 {count}개는 두 복제본 중 하나가 오프라인이면 쓰기를 거부합니다: {topics}.",
+              "이대로 두려면 토픽의 min.insync.replicas를 2로 설정하세요. 디스크 하나로 계속 쓰려면 업그레이드를 확정한 뒤 다음 명령을 실행하세요: "
+                  + DURE
+                  + " config set topic TOPIC min.insync.replicas=1");
       case SINGLE_COPY ->
           new FindingText(
               "토픽 {count}개의 복제본이 하나뿐입니다: {topics}. 브로커가 손실되면 그" + " 브로커의 파티션도 손실됩니다.",

@@ -203,6 +203,8 @@ public record Observations(
    * @param minInSync the topic's own {@code min.insync.replicas}; empty if it has none
    * @param unhealthyForMs how long the partition has been leaderless or under-replicated
    * @param unflushed whether records are acknowledged before they are flushed
+   * @param requiresBoth whether the topic needs both of two replicas because it predates release
+   *     0.4.0
    */
   public record Partition(
       String topic,
@@ -214,7 +216,8 @@ public record Observations(
       Optional<Integer> minInSync,
       boolean moving,
       Optional<Long> unhealthyForMs,
-      boolean unflushed) {
+      boolean unflushed,
+      boolean requiresBoth) {
     public Partition {
       replicas = List.copyOf(replicas);
       inSync = List.copyOf(inSync);
@@ -222,6 +225,10 @@ public record Observations(
 
     String name() {
       return topic + "-" + index;
+    }
+
+    boolean hasSoleVoter() {
+      return replicas.size() == 2 && quorum == 1;
     }
   }
 

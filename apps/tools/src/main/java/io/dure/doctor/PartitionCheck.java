@@ -26,10 +26,12 @@ final class PartitionCheck {
   private final Set<Integer> unfenced;
 
   private final Set<Integer> online;
+  private final boolean lacksController;
 
   private PartitionCheck(Observations observations, Set<Integer> live) {
     partitions = observations.partitions();
-    unfenced = observations.lacksController() ? observations.nodes().unresponsive() : Set.of();
+    lacksController = observations.lacksController();
+    unfenced = lacksController ? observations.nodes().unresponsive() : Set.of();
     online = new HashSet<>(live);
     online.removeAll(unfenced);
   }
@@ -45,13 +47,17 @@ final class PartitionCheck {
   private void availability() {
     List<Partition> offline = new ArrayList<>();
     List<Partition> rejecting = new ArrayList<>();
+    List<Partition> alone = new ArrayList<>();
     List<Partition> behind = new ArrayList<>();
     for (Partition partition : partitions) {
       long onlineCount = partition.replicas().stream().filter(online::contains).count();
       if (partition.leader().filter(leader -> !unfenced.contains(leader)).isEmpty()) {
         offline.add(partition);
-      } else if (onlineCount < partition.quorum()) {
+      } else if (onlineCount < partition.quorum()
+          || (partition.hasSoleVoter() && lacksController)) {
         rejecting.add(partition);
+      } else if (partition.hasSoleVoter()) {
+        alone.add(partition);
       } else if (!isWithinGrace(partition)
           && !partition.moving()
           && !partition.replicas().stream().allMatch(it -> isInSync(it, partition))) {
@@ -60,6 +66,7 @@ final class PartitionCheck {
     }
     report(Code.PARTITION_OFFLINE, Severity.HIGH, offline);
     report(Code.WRITES_REFUSED, Severity.HIGH, rejecting);
+    report(Code.WRITES_ON_ONE_DISK, Severity.MEDIUM, alone);
     report(Code.UNDER_REPLICATED, Severity.MEDIUM, behind);
   }
 
@@ -82,6 +89,10 @@ final class PartitionCheck {
     Set<Integer> missing = new TreeSet<>();
     for (Partition partition : affected) {
       partition.replicas().stream().filter(it -> !isInSync(it, partition)).forEach(missing::add);
+    }
+    if (code == Code.PARTITION_OFFLINE && affected.stream().anyMatch(Partition::hasSoleVoter)) {
+      // The suspended replica cannot lead, so its broker need not be named.
+      missing.removeAll(online);
     }
     if (missing.isEmpty()) {
       // The last in-sync replicas are online, but have lost records.

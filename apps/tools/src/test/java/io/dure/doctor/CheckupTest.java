@@ -19,7 +19,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CheckupTest {
   private static final Reachability REACHABLE = new Reachability.Reachable();
@@ -68,6 +71,7 @@ class CheckupTest {
         Optional.empty(),
         false,
         Optional.of(troubledForMs),
+        false,
         false);
   }
 
@@ -517,7 +521,8 @@ class CheckupTest {
               Optional.empty(),
               false,
               Optional.empty(),
-              true));
+              true,
+              false));
     }
 
     assertThat(onlyFinding())
@@ -541,6 +546,7 @@ class CheckupTest {
               Optional.of(minInSync),
               false,
               Optional.empty(),
+              false,
               false));
     }
 
@@ -567,11 +573,13 @@ class CheckupTest {
             Optional.empty(),
             false,
             Optional.empty(),
+            false,
             false));
 
     assertThat(findings())
         .extracting(Finding::code)
-        .containsExactly(Code.LEADERS_UNEVEN, Code.BROKER_EMPTY, Code.SINGLE_COPY);
+        .containsExactly(
+            Code.TWO_REPLICAS, Code.LEADERS_UNEVEN, Code.BROKER_EMPTY, Code.SINGLE_COPY);
     assertThat(findings()).allMatch(finding -> finding.severity() == Severity.LOW);
   }
 
@@ -624,5 +632,37 @@ class CheckupTest {
                 .doesNotContain("{");
           }
         });
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2,,false,TWO_REPLICAS",
+    "2,1,false,",
+    "2,2,false,",
+    "1,1,false,WRITES_ON_ONE_DISK",
+    "2,,true,BOTH_REPLICAS_REQUIRED",
+    "2,1,true,BOTH_REPLICAS_REQUIRED",
+    "2,2,true,"
+  })
+  void twoReplicasAreReportedOnOneDiskOrWithoutAChoice(
+      int quorum, Integer minInSync, boolean requiresBoth, Code expected) {
+    List<Integer> replicas = List.of(1, 2);
+    partitions.add(
+        new Partition(
+            "pair",
+            0,
+            Optional.of(1),
+            replicas,
+            replicas.subList(0, quorum),
+            quorum,
+            Optional.ofNullable(minInSync),
+            false,
+            Optional.of(0L),
+            false,
+            requiresBoth));
+
+    assertThat(findings())
+        .extracting(Finding::code)
+        .isEqualTo(Stream.ofNullable(expected).toList());
   }
 }

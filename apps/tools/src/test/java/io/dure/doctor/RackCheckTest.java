@@ -31,6 +31,7 @@ class RackCheckTest {
         Optional.empty(),
         moving,
         Optional.empty(),
+        false,
         false);
   }
 
@@ -87,6 +88,7 @@ class RackCheckTest {
             partition(3, 1, false, 1, 3, 5));
 
     assertThat(findings)
+        .filteredOn(it -> it.code() != Code.TWO_REPLICAS)
         .containsExactly(
             Finding.of(
                 Code.RACK_HAS_MAJORITY,

@@ -17,6 +17,7 @@ import io.dure.cli.terminal.TerminalOutput;
 import io.dure.config.Scope;
 import io.dure.config.Setting;
 import io.dure.config.Settings;
+import io.dure.config.TopicKeys;
 import io.dure.text.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -33,6 +34,9 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
@@ -102,7 +106,7 @@ final class TopicCreateCommand implements Callable<Integer>, RequiredAccess.Know
     try (Admin admin = cluster.connection().majorityAdmin()) {
       Set<String> before = Topics.names(admin);
       double closedBefore = closedConnections(admin);
-      Map<String, KafkaFuture<Void>> results = admin.createTopics(topics).values();
+      CreateTopicsResult results = admin.createTopics(topics);
       List<String> warnings = SettingWarnings.print(Scope.TOPIC, configs.keySet());
       var json = new ArrayList<Map<String, Object>>();
       Set<String> errors = new LinkedHashSet<>();
@@ -111,15 +115,20 @@ final class TopicCreateCommand implements Callable<Integer>, RequiredAccess.Know
         try {
           boolean created =
               isCreated(
-                  Objects.requireNonNull(results.get(name)),
+                  Objects.requireNonNull(results.values().get(name)),
                   () -> !before.contains(name) && closedConnections(admin) > closedBefore);
           List<ClusterView.Partition> made = awaitPartitions(admin, name);
+          List<String> ofTopic = new ArrayList<>(warnings);
+          if (created && made.getFirst().replicas().size() == 2) {
+            ofTopic.addAll(
+                SettingWarnings.print(List.of(twoReplicasWarning(name, results.config(name)))));
+          }
           json.add(
               object(
                   "name", name,
                   "created", created,
                   "partitions", ClusterView.partitionMaps(made),
-                  "warnings", warnings));
+                  "warnings", ofTopic));
           if (!cluster.json()) {
             TerminalOutput.standard()
                 .line(
@@ -169,6 +178,22 @@ final class TopicCreateCommand implements Callable<Integer>, RequiredAccess.Know
       }
       throw failure;
     }
+  }
+
+  private static String twoReplicasWarning(String name, KafkaFuture<Config> settings)
+      throws InterruptedException {
+    String consequence;
+    try {
+      ConfigEntry minInSync = settings.get().get(TopicKeys.MIN_INSYNC_REPLICAS.key());
+      consequence =
+          minInSync == null || minInSync.value().equals("1")
+              ? "new records are on one disk only (min.insync.replicas=1)"
+              : "writes are rejected (min.insync.replicas=%s)".formatted(minInSync.value());
+    } catch (ExecutionException notDescribed) {
+      consequence = "new records are on one disk only, unless min.insync.replicas stops the writes";
+    }
+    return "%s has two replicas: while one is offline, %s. Three replicas avoid this."
+        .formatted(name, consequence);
   }
 
   /** Apache Kafka confirms a creation before its brokers have learned of the topic. */

@@ -169,6 +169,7 @@ public final class MetricsPage implements Page {
     long offline = 0;
     long behind = 0;
     long notPreferred = 0;
+    int alone = 0;
     // Without a controller, no broker is fenced, so the image still shows offline ones as healthy.
     boolean hasController = nodeView.quorum().flatMap(NodeView.Quorum::leader).isPresent();
     Predicate<NodeId> isOnline = node -> hasController || nodeView.reachable(node);
@@ -185,6 +186,7 @@ public final class MetricsPage implements Page {
                 && !(Events.isHealthy(partition, image)
                     && partition.replicas().stream().allMatch(isOnline));
         behind += isBehind ? 1 : 0;
+        alone += leads && partition.soleVoter().isPresent() ? 1 : 0;
         notPreferred += leads && !image.preferredLeader(partition.replicas()).equals(self) ? 1 : 0;
       }
     }
@@ -199,6 +201,10 @@ public final class MetricsPage implements Page {
         "dure_partitions_under_replicated",
         "Partitions led by this broker that have an out-of-sync replica",
         behind);
+    page.gauge(
+        "dure_partitions_on_one_disk",
+        "Partitions that this broker leads without the other of their two replicas",
+        alone);
     page.gauge(
         "dure_partitions_not_led_by_preferred",
         "Partitions led by this broker whose preferred leader is another broker",

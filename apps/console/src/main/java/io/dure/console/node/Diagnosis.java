@@ -237,7 +237,8 @@ final class Diagnosis {
                 minInSync,
                 partition.isChanging(),
                 Optional.ofNullable(unhealthySinceMs.get(partition.id())).map(ms -> nowMs - ms),
-                unflushed));
+                unflushed,
+                topic.requiresBothReplicas() && !topic.internal()));
       }
     }
     return partitions;
