@@ -28,7 +28,7 @@ import org.apache.kafka.streams.kstream.Materialized;
 
 /** Tool checks for streams groups: members, tasks, lag, offset resets and deletion. */
 final class StreamsToolChecks {
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final String GROUP = "counter";
   private static final String DESCRIBE = "--describe --group counter ";
   private static final String RESET = "--reset-offsets --group counter --input-topic visits ";

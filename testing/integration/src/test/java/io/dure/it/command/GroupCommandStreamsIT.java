@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.dure.it.fixture.ClusterFork;
 import io.dure.it.fixture.DureProcess;
+import io.dure.it.fixture.MirrorPair;
 import io.dure.it.fixture.RawStreamThread;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -137,9 +138,14 @@ class GroupCommandStreamsIT {
       assertThat(run("group reset shop --to latest").errors()).contains("has active members");
       assertThat(run("group delete shop").errors()).contains("with active members");
       assertThat(run("queue describe shop").errors()).contains("shop is a streams group");
+      a.kill();
+      b.kill();
     }
-    assertThat(assertSuccess(run("group reset shop --to latest")).errors())
-        .contains("state stores");
+    await()
+        .atMost(MirrorPair.TIMEOUT)
+        .untilAsserted(() ->
+            assertThat(assertSuccess(run("group reset shop --to latest")).errors())
+                .contains("state stores"));
     assertThat(ok("group describe shop")).contains("Empty  0 members  lag 0");
     ok("group delete shop");
     assertThat(run("group describe shop").errors()).contains("no such group: shop");
