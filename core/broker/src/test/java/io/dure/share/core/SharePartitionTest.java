@@ -122,9 +122,10 @@ class SharePartitionTest {
         var queue = new QueueFixture(settings(limit, 2_000, 0, false, false));
         queue.produce("-".repeat(200));
 
-        List<Long> poll;
-        while (!(poll = queue.acquire("a", 500)).isEmpty()) {
+        List<Long> poll = queue.acquire("a", 500);
+        while (!poll.isEmpty()) {
           queue.acknowledge("a", poll.contains(bad) ? RELEASE : ACCEPT, poll);
+          poll = queue.acquire("a", 500);
         }
 
         assertThat(queue.core.summary().failed()).as("limit %d, record %d", limit, bad).isOne();
