@@ -1,5 +1,6 @@
 package io.dure.bench;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongConsumer;
@@ -53,20 +54,24 @@ record CommitLoads(Cluster cluster, String name, int seconds) {
   Figures asynchronousCommits() throws Exception {
     cluster.clients().createTopic(name, 1);
     try (var consumer = cluster.clients().consumer(Map.of("group.id", name))) {
+      consumer.assign(offset(0).keySet());
       consumer.commitSync(offset(0));
       var latencies = new Histogram(3);
       var meter = new CpuMeter(cluster.pids());
       Workloads.pace(
           COMMITS_PER_SECOND,
           seconds,
-          (number, dueNs) ->
-              consumer.commitAsync(
-                  offset(number + 1),
-                  (_, failure) -> {
-                    if (failure == null) {
-                      latencies.recordValue(Math.max(0, System.nanoTime() - dueNs) / 1_000);
-                    }
-                  }));
+          (number, dueNs) -> {
+            consumer.commitAsync(
+                offset(number + 1),
+                (_, failure) -> {
+                  if (failure == null) {
+                    latencies.recordValue(Math.max(0, System.nanoTime() - dueNs) / 1_000);
+                  }
+                });
+            // Each call reads one response, so commits alone would never catch up after a pause.
+            consumer.poll(Duration.ZERO);
+          });
       return new Figures()
           .put("commits/s", latencies.getTotalCount() / meter.read().elapsed())
           .latencies(latencies)
