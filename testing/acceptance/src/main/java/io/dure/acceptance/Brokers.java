@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -40,6 +41,8 @@ public final class Brokers implements AutoCloseable {
   private final Path[] homes;
 
   private int heapMb = 512;
+  private IntFunction<String> secondListener = _ -> "";
+  private IntFunction<String> secondAdvertised = _ -> "";
 
   /**
    * Creates the brokers without starting them.
@@ -90,6 +93,12 @@ public final class Brokers implements AutoCloseable {
     return directory.resolve("node-" + node + ".log");
   }
 
+  /** Adds the listener CLIENTS, whose ports are counted like those of the first listener. */
+  void addClientListener(int port, int advertisedPort) {
+    secondListener = node -> ",CLIENTS://127.0.0.1:" + (port + node);
+    secondAdvertised = node -> ",CLIENTS://127.0.0.1:" + (advertisedPort + node);
+  }
+
   void startAll() {
     for (int node = 1; node <= count; node++) {
       start(node);
@@ -103,11 +112,14 @@ public final class Brokers implements AutoCloseable {
   public void start(int node) {
     Path launcher = homes[node - 1].resolve("dure");
     BrokerCommand command =
-        BrokerCommand.of(launcher, "127.0.0.1:" + (firstPort + node), data(node))
+        BrokerCommand.of(
+                launcher,
+                "127.0.0.1:" + (firstPort + node) + secondListener.apply(node),
+                data(node))
             .withWrapper(WRAPPER)
             .withJvmOptions("-Xmx" + heapMb + "m")
             .withNodeId(node)
-            .withAdvertisedAddress(address(node))
+            .withAdvertisedAddress(address(node) + secondAdvertised.apply(node))
             .withFounders(
                 IntStream.rangeClosed(1, count).mapToObj(n -> n + "@" + address(n)).toList())
             .withArguments(arguments);

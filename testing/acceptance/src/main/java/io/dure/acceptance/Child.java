@@ -36,7 +36,8 @@ public final class Child implements AutoCloseable {
   public static Child start(
       Path directory, String name, Consumer<String> onLine, Class<?> main, List<String> args)
       throws IOException {
-    return start(directory, name, onLine, main, args, System.getProperty("java.class.path"));
+    return start(
+        directory, name, onLine, main.getName(), args, System.getProperty("java.class.path"));
   }
 
   /** Starts the JVM on another class path. */
@@ -44,7 +45,7 @@ public final class Child implements AutoCloseable {
       Path directory,
       String name,
       Consumer<String> onLine,
-      Class<?> main,
+      String main,
       List<String> args,
       String classPath)
       throws IOException {
@@ -61,7 +62,7 @@ public final class Child implements AutoCloseable {
                 "-Daccept.level=INFO",
                 "-cp",
                 classPath,
-                main.getName()));
+                main));
     command.addAll(args);
     return start(directory, name, onLine, command);
   }

@@ -88,6 +88,17 @@ public final class ScenarioContext implements AutoCloseable {
     return started(new Brokers(1, files, firstPort, firstPort, List.of(arguments), home));
   }
 
+  /** Starts three brokers with a second listener, on which broker n advertises a proxy's port. */
+  public Brokers brokersWithClientListener(int port, int advertisedPort) throws Exception {
+    List<String> arguments =
+        List.of("-c", "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CLIENTS:PLAINTEXT");
+    var brokers =
+        new Brokers(
+            3, directory, firstPort, firstPort, arguments, Path.of(System.getenv("DURE_HOME")));
+    brokers.addClientListener(port, advertisedPort);
+    return started(brokers);
+  }
+
   private Brokers started(Brokers brokers) throws Exception {
     register(brokers);
     brokers.startAll();

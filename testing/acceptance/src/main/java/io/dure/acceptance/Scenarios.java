@@ -1,5 +1,8 @@
 package io.dure.acceptance;
 
+import io.dure.acceptance.applications.AbandonedIdsScenario;
+import io.dure.acceptance.applications.RestartsScenario;
+import io.dure.acceptance.applications.TimeoutsScenario;
 import io.dure.acceptance.chain.ChainScenario;
 import io.dure.acceptance.combined.CombinedScenario;
 import io.dure.acceptance.connect.ConnectScenario;
@@ -32,6 +35,9 @@ final class Scenarios {
           new MigrationScenario(),
           new RestoredStreamsScenario(),
           new ConnectScenario(),
+          new RestartsScenario(),
+          new TimeoutsScenario(),
+          new AbandonedIdsScenario(),
           new ToolsScenario(),
           new ChainScenario(),
           new LargeGroupScenario(),

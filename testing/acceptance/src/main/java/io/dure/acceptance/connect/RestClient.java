@@ -12,7 +12,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 
 /** A client for the REST API of Connect workers. */
-final class RestClient implements AutoCloseable {
+public final class RestClient implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int MAX_RETRIES = 60;
   private static final long PAUSE_MS = 250;
@@ -26,7 +26,7 @@ final class RestClient implements AutoCloseable {
    * @return the response body; a missing node if the body is empty
    * @throws IOException if the request is rejected, with the worker's error message
    */
-  JsonNode request(String method, int port, String path, String body)
+  public JsonNode request(String method, int port, String path, String body)
       throws IOException, InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))

@@ -112,7 +112,7 @@ final class Application {
             context.directory(),
             name,
             line -> output.add(name + ": " + line),
-            StreamsApp.class,
+            StreamsApp.class.getName(),
             args,
             release.classPath()));
   }

@@ -110,7 +110,7 @@ public final class DeploymentScenario implements Scenario {
               context.directory(),
               name,
               line -> output.add(name + " " + line),
-              SupervisedApp.class,
+              SupervisedApp.class.getName(),
               args,
               Application.Release.CURRENT.classPath()));
     }
