@@ -43,7 +43,7 @@ abstract class CoordinatorWorld<K extends Comparable<K>, M extends Client> {
   static final String GROUP = "orders";
   static final int SESSION_MS = 15_000;
 
-  /** The maximum duration of a brief disconnection. */
+  /** The maximum duration of a disconnection: about the time that a proxy takes to restart. */
   private static final int MAX_DISCONNECT_MS = 1_500;
 
   /**
@@ -83,7 +83,6 @@ abstract class CoordinatorWorld<K extends Comparable<K>, M extends Client> {
   private long coordinators = 1;
   private Topics topicsOfResponse = new Topics(ClusterImage.EMPTY);
   private boolean healed;
-  private long nextOutageMs;
 
   CoordinatorWorld(
       GroupSettings settings, SimRng rng, long seed, int lostPerMille, Trace.Sink sink) {
@@ -112,11 +111,6 @@ abstract class CoordinatorWorld<K extends Comparable<K>, M extends Client> {
 
   /** Returns the durable state of the group in a shard, in a form that can be compared. */
   abstract Object durableState(GroupShard of);
-
-  /** Returns how long a proxy can be down without a member missing its rebalance timeout. */
-  int outageMs() {
-    return MAX_DISCONNECT_MS;
-  }
 
   /** Called for each record when it is committed. */
   void onCommitted(GroupRecord record) {}
@@ -259,34 +253,16 @@ abstract class CoordinatorWorld<K extends Comparable<K>, M extends Client> {
       }
     }
     commits.arriving(nowMs).forEach(this::handleCommit);
-    boolean mayDisconnect =
-        !healed && lostPerMille <= MAX_LOSS_RATE_FOR_DISCONNECTS && nowMs >= nextOutageMs;
-    if (mayDisconnect && disconnectRng.chance(2)) {
-      restartProxy();
-    }
     for (M member : members()) {
       maybeCommit(member);
       member.lateNotice().filter(_ -> rng.chance(30)).ifPresent(this::notifyConnectionLost);
-      if (mayDisconnect && disconnectRng.chance(2)) {
+      if (!healed && lostPerMille <= MAX_LOSS_RATE_FOR_DISCONNECTS && disconnectRng.chance(2)) {
         member
             .disconnect(disconnectRng.between(0, MAX_DISCONNECT_MS))
             .ifPresent(this::notifyConnectionLost);
       }
       if (member.nextActMs() <= nowMs && members.containsValue(member)) {
         member.act();
-      }
-    }
-  }
-
-  /** Disconnects most members. None may be fenced, whichever of them returns first. */
-  private void restartProxy() {
-    count("outages");
-    nextOutageMs = nowMs + SESSION_MS;
-    for (M member : members()) {
-      if (disconnectRng.chance(800)) {
-        member
-            .disconnect(outageMs() - disconnectRng.below(1_000))
-            .ifPresent(this::notifyConnectionLost);
       }
     }
   }

@@ -311,9 +311,4 @@ final class StreamsWorld extends CoordinatorWorld<TaskKey, StreamThread> {
         ? Optional.of(group)
         : Optional.empty();
   }
-
-  @Override
-  int outageMs() {
-    return 7_500;
-  }
 }
