@@ -15,9 +15,9 @@ import java.util.Set;
  * room. Confined to its shard.
  *
  * <p>Each large application has one queue for the IDs that it used at most once, and one for the
- * others; the small applications share two queues. The longest queue loses its oldest IDs. The
- * newest of every queue remain, because Flink commits its latest transactions again when it
- * recovers, and cannot recover without their IDs.
+ * others. The remaining IDs are grouped by their length, which random IDs have in common. The
+ * longest queue loses its oldest IDs. The newest of every queue remain, because Flink commits its
+ * latest transactions again when it recovers, and cannot recover without their IDs.
  */
 final class TxnAdmission {
   /** The fraction of the shard that one eviction frees, and above which an application is large. */
@@ -25,6 +25,9 @@ final class TxnAdmission {
 
   /** The fraction of the shard that each queue keeps. */
   private static final int KEPT_DIVISOR = 128;
+
+  /** Longer IDs share their queues, so that all queues together keep only a part of the shard. */
+  private static final int MAX_GROUPED_LENGTH = 32;
 
   /** A queue of reused IDs may be this many times as long as the others. */
   private static final int REUSED_WEIGHT = 4;
@@ -37,7 +40,11 @@ final class TxnAdmission {
 
   private record IdleId(String id, String prefix, Transaction last, long bytes) {}
 
-  private record QueueKey(Optional<String> prefix, boolean isReused) {}
+  private sealed interface QueueKey {}
+
+  private record ByPrefix(String prefix, boolean isReused) implements QueueKey {}
+
+  private record ByLength(int length, boolean isReused) implements QueueKey {}
 
   /** An ID that may be evicted, with the weighted size of its queue from the newest ID to it. */
   private record Candidate(IdleId idle, long depthBytes) {}
@@ -127,7 +134,10 @@ final class TxnAdmission {
           applications.bytesOf(each.prefix())
               > Math.max(each.bytes(), memory.usedBytes() / STEP_DIVISOR);
       boolean isReused = each.last().isReused();
-      var queue = new QueueKey(isLarge ? Optional.of(each.prefix()) : Optional.empty(), isReused);
+      QueueKey queue =
+          isLarge
+              ? new ByPrefix(each.prefix(), isReused)
+              : new ByLength(Math.min(each.id().length(), MAX_GROUPED_LENGTH), isReused);
       long depthBytes = queueBytes.merge(queue, each.bytes(), Long::sum) - each.bytes();
       if (depthBytes > memory.usedBytes() / KEPT_DIVISOR
           && (!isReused || wallMs - each.last().updateMs() >= REUSED_IDLE_MS)) {

@@ -95,7 +95,8 @@ class TxnMemoryTest {
   }
 
   @Test
-  void idsWithoutCommonPrefixAreEvictedBeforeReusedOnes() {
+  void idsWithoutCommonPrefixSpareReusedIdsAndThoseOfAnotherLength() {
+    TxnCommand usedOnce = transact("bookkeeping");
     transact("quiet");
     TxnCommand quiet = transact("quiet");
     now = new Moment(NOW.nowMs(), NOW.wallMs() + TxnAdmission.REUSED_IDLE_MS);
@@ -103,6 +104,7 @@ class TxnMemoryTest {
     IntStream.range(0, 2_000).forEach(i -> transact("x" + i + "x"));
 
     assertThat(errorOf(quiet)).isEqualTo(WireError.NONE);
+    assertThat(errorOf(usedOnce)).isEqualTo(WireError.NONE);
   }
 
   @Test
