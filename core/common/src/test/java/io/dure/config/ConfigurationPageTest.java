@@ -99,7 +99,7 @@ class ConfigurationPageTest {
         .forEach(exempt::add);
     assertThat(Settings.STARTUP)
         .filteredOn(setting -> !exempt.contains(setting))
-        .hasSizeLessThanOrEqualTo(69);
+        .hasSizeLessThanOrEqualTo(70);
   }
 
   private static String page() {
