@@ -10,7 +10,10 @@ import org.apache.flink.connector.kafka.source.KafkaSource;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.util.Collector;
 
-/** A job that copies a topic to an exactly-once sink. Arguments: BOOTSTRAP INPUT OUTPUT TIMEOUT_MS PAUSE_MS, and settings as KEY=VALUE. It pauses once, after the record "3". */
+/**
+ * A job that copies a topic to an exactly-once sink. Arguments: BOOTSTRAP INPUT OUTPUT TIMEOUT_MS
+ * PAUSE_MS, and settings as KEY=VALUE. It pauses once, after the record "3".
+ */
 public class FlinkCopy {
   private static final AtomicLong PAUSE_MS = new AtomicLong();
 
@@ -30,15 +33,31 @@ public class FlinkCopy {
       String[] setting = args[i].split("=", 2);
       settings.setString(setting[0], setting[1]);
     }
-    var source = KafkaSource.<String>builder().setBootstrapServers(args[0]).setTopics(args[1]).setGroupId(args[2]).setValueOnlyDeserializer(new SimpleStringSchema()).build();
-    var sink = KafkaSink.<String>builder().setBootstrapServers(args[0])
-        .setRecordSerializer(KafkaRecordSerializationSchema.builder().setTopic(args[2]).setValueSerializationSchema(new SimpleStringSchema()).build())
-        .setDeliveryGuarantee(DeliveryGuarantee.EXACTLY_ONCE).setTransactionalIdPrefix(args[2])
-        // Flink's default of an hour exceeds the maximum of both Kafka and Dure.
-        .setProperty("transaction.timeout.ms", args[3]).build();
+    var source =
+        KafkaSource.<String>builder()
+            .setBootstrapServers(args[0])
+            .setTopics(args[1])
+            .setGroupId(args[2])
+            .setValueOnlyDeserializer(new SimpleStringSchema())
+            .build();
+    var sink =
+        KafkaSink.<String>builder()
+            .setBootstrapServers(args[0])
+            .setRecordSerializer(
+                KafkaRecordSerializationSchema.builder()
+                    .setTopic(args[2])
+                    .setValueSerializationSchema(new SimpleStringSchema())
+                    .build())
+            .setDeliveryGuarantee(DeliveryGuarantee.EXACTLY_ONCE)
+            .setTransactionalIdPrefix(args[2])
+            // Flink's default of an hour exceeds the maximum of both Kafka and Dure.
+            .setProperty("transaction.timeout.ms", args[3])
+            .build();
     var job = StreamExecutionEnvironment.createLocalEnvironment(2, settings);
     job.enableCheckpointing(1_000);
-    job.fromSource(source, WatermarkStrategy.noWatermarks(), "input").flatMap(FlinkCopy::copy, Types.STRING).sinkTo(sink);
+    job.fromSource(source, WatermarkStrategy.noWatermarks(), "input")
+        .flatMap(FlinkCopy::copy, Types.STRING)
+        .sinkTo(sink);
     job.execute();
   }
 }

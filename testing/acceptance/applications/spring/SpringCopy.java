@@ -5,7 +5,10 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.core.KafkaTemplate;
 
-/** A transactional listener that copies a topic. Arguments: BOOTSTRAP INPUT OUTPUT TIMEOUT_MS PAUSE_MS. It pauses once, after the record "3". */
+/**
+ * A transactional listener that copies a topic. Arguments: BOOTSTRAP INPUT OUTPUT TIMEOUT_MS
+ * PAUSE_MS. It pauses once, after the record "3".
+ */
 @EnableAutoConfiguration
 public class SpringCopy {
   private static final AtomicLong PAUSE_MS = new AtomicLong();
@@ -29,7 +32,11 @@ public class SpringCopy {
   public static void main(String[] args) {
     System.setOut(System.err);
     PAUSE_MS.set(Long.parseLong(args[4]));
-    SpringApplication.run(SpringCopy.class, "--spring.kafka.bootstrap-servers=" + args[0], "--input=" + args[1], "--output=" + args[2],
+    SpringApplication.run(
+        SpringCopy.class,
+        "--spring.kafka.bootstrap-servers=" + args[0],
+        "--input=" + args[1],
+        "--output=" + args[2],
         "--spring.kafka.consumer.auto-offset-reset=earliest",
         "--spring.kafka.producer.transaction-id-prefix=" + args[2] + "-",
         "--spring.kafka.producer.properties.transaction.timeout.ms=" + args[3]);
