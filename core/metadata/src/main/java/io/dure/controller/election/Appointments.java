@@ -56,8 +56,10 @@ public final class Appointments {
     Optional<NodeId> mostAdvanced = partitionElection.mostAdvancedWithLostTail(context, partition);
     if (mostAdvanced.isPresent()) {
       electionResult = ElectionResult.ledBy(mostAdvanced.get(), partition);
-    } else if (partitionElection.reliesOnUnverified(context, partition)) {
-      // A shorter log does not prove that the rest of a longer one is uncommitted.
+    } else if (partitionElection.isPlanned()
+        && partitionElection.reliesOnUnverified(context, partition)) {
+      // A shorter log does not prove that the rest of a longer one is uncommitted. A stuck leader
+      // is replaced regardless, because its followers stay unverified until then.
       electionResult = ElectionResult.mostAdvanced(partition, responses, context::byLeadership);
     } else if (partitionElection.isPlanned()) {
       VotingSet wanted = VotingSetChanges.wanted(context, partition);

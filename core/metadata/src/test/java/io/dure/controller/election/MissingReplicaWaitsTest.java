@@ -79,6 +79,16 @@ class MissingReplicaWaitsTest {
     assertThat(leader()).contains(node(3));
   }
 
+  @Test
+  void stuckLeaderIsReplacedByAnUnverifiedFollower() {
+    cluster.step(new ControllerEvent.CannotLeadReported(node(3), partitions.getFirst().id(), 0));
+    respond(3, 1, 20, CURRENT);
+    respond(1, 1, 10, UNVERIFIED);
+    respond(2, 1, 10, UNVERIFIED);
+
+    assertThat(leader()).get().isIn(node(1), node(2));
+  }
+
   private void respond(int broker, int epoch, long end, Assurance assurance) {
     for (PartitionImage partition : partitions) {
       cluster.respondToFences(

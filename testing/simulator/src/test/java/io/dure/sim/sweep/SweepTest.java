@@ -69,7 +69,7 @@ class SweepTest {
 
   @Test
   void olderCopyOfOneOfTwoReplicasLosesAPlannedElection() {
-    assertCasePasses("pair-stopped:restore:.:33");
+    assertCasePasses("pair-stopped:restore:.:33", "with the election wait");
   }
 
   @Test
@@ -84,12 +84,16 @@ class SweepTest {
   }
 
   private static void assertCasePasses(String name) {
+    assertCasePasses(name, "without the election wait");
+  }
+
+  private static void assertCasePasses(String name, String condition) {
     var trace = new ByteArrayOutputStream();
 
     SweepMain.run(List.of("--case", name), new PrintStream(trace, true, StandardCharsets.UTF_8));
 
     assertThat(trace.toString(StandardCharsets.UTF_8))
-        .contains("without the election wait")
+        .contains(condition)
         .endsWith(name + " passed\n");
   }
 
