@@ -26,7 +26,10 @@ final class DrawnSettings {
   /** Within these limits, no client may notice the setting, except by a short delay. */
   static final List<Domain> INVISIBLE =
       extend(
-          Settings.ALL.stream().filter(it -> it.noEffect().isPresent()).map(Domain::of).toList(),
+          Settings.ALL.stream()
+              .filter(it -> it.noEffect().isPresent() && !UndrawnSettings.isListed(it))
+              .map(Domain::of)
+              .toList(),
           Domain.of(TopicKeys.COMPRESSION_TYPE),
           Domain.of(TopicKeys.COMPRESSION_GZIP_LEVEL),
           Domain.of(TopicKeys.COMPRESSION_LZ4_LEVEL),
@@ -79,7 +82,8 @@ final class DrawnSettings {
           Domain.of(TopicKeys.REMOTE_LOG_DELETE_ON_DISABLE),
           Domain.of(TopicKeys.REMOTE_STORAGE_ENABLE),
           Domain.of(TopicKeys.RESTORE_WINDOW_MS),
-          Domain.of(TopicKeys.RETENTION_BYTES),
+          // Lower values mean the same as -1, but are rejected before the upgrade is finalized.
+          new Domain(TopicKeys.RETENTION_BYTES, -1, Long.MAX_VALUE),
           Domain.of(TopicKeys.RETENTION_MS),
           Domain.of(TopicKeys.SHARE_RETENTION_BYTES),
           Domain.of(TopicKeys.TIMESTAMP_AFTER_MAX_MS),

@@ -8,6 +8,7 @@ import io.dure.config.Section;
 import io.dure.config.SecurityKeys;
 import io.dure.config.Setting;
 import io.dure.config.TlsKeys;
+import io.dure.config.TuningKeys;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -27,6 +28,7 @@ final class UndrawnSettings {
               TlsKeys.KEYS,
               SaslKeys.KEYS,
               OAuthKeys.KEYS),
+          sections("No component reads them", TuningKeys.KEYS),
           sections("The metrics of clients are not stored", ClientMetricsKeys.KEYS),
           keys(
               "The simulator has no sockets",
