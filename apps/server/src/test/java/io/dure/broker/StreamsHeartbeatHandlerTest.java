@@ -18,6 +18,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
@@ -214,22 +216,19 @@ class StreamsHeartbeatHandlerTest {
   }
 
   @Test
-  void closedConnectionShortensTheSessionOfItsMember() {
+  void disconnectedMemberKeepsItsSessionUntilItsGroupIsDeleted() {
     join("a", Access.ALL);
-    join("b", Access.ALL);
 
     closeConnectionOf("a");
-    fixture.advance(2_000);
-    assertThat(members()).containsExactlyInAnyOrder("a", "b");
-    fixture.advance(5_000);
+    fixture.advance(20_000);
 
-    assertThat(members()).containsExactly("b");
+    assertThat(members()).containsExactly("a");
+    assertThat(deleteGroup()).isZero();
   }
 
   @Test
   void memberThatReconnectsKeepsItsSession() {
     int epoch = send(joinOf("a"), Access.ALL).memberEpoch();
-    join("b", Access.ALL);
 
     closeConnectionOf("a");
     var heartbeat =
@@ -240,7 +239,17 @@ class StreamsHeartbeatHandlerTest {
     assertThat(send(heartbeat, Access.ALL).errorCode()).isZero();
     fixture.advance(30_000);
 
-    assertThat(members()).containsExactlyInAnyOrder("a", "b");
+    assertThat(deleteGroup()).isEqualTo(WireError.NON_EMPTY_GROUP.code());
+  }
+
+  private short deleteGroup() {
+    DeleteGroupsResponseData response =
+        fixture.call(
+            ApiKeys.DELETE_GROUPS,
+            2,
+            new DeleteGroupsRequestData().setGroupsNames(List.of(GROUP)),
+            Access.ALL);
+    return response.results().find(GROUP).errorCode();
   }
 
   private void closeConnectionOf(String memberId) {
