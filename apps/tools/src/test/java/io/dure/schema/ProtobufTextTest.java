@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ class ProtobufTextTest {
   }
 
   @Test
+  @Tag("soak")
   @EnabledIfEnvironmentVariable(named = "PROTOC", matches = ".+")
   void descriptorsEqualThoseOfProtoc(@TempDir Path directory) throws Exception {
     Files.write(Path.of("target", RECORDING), compile(directory, RECORDED));
