@@ -32,7 +32,8 @@ final class ReplicaEffects {
 
     boolean isClosed();
 
-    void requestScrub(long offset);
+    /** Called when the records that a follower needs from this offset on are corrupt. */
+    void onUnreadable(long offset);
 
     void report(Notice notice);
   }
@@ -83,7 +84,7 @@ final class ReplicaEffects {
     this.next = next;
     this.followers =
         new FollowerSender(
-            id, context, parts.services(), groupCommitLog, host::requestScrub, this::tick);
+            id, context, parts.services(), groupCommitLog, host::onUnreadable, this::tick);
   }
 
   /** Records a fence request, whose sender receives the next fence response. */

@@ -367,8 +367,9 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     }
 
     @Override
-    public void requestScrub(long offset) {
-      owner.requestScrub(ReplicaHost.this, offset);
+    public void onUnreadable(long offset) {
+      requestScrub(offset);
+      work().stuckLeader().onUnreadable();
     }
 
     @Override

@@ -38,6 +38,9 @@ final class StuckLeader {
    */
   private boolean committed;
 
+  /** The time until which the leader counts as unable to read records that a follower needs. */
+  private long unreadableUntilMs = Long.MIN_VALUE;
+
   private long tickMs;
   private long reportAtMs;
   private long busyFollowersDeadlineMs;
@@ -57,12 +60,16 @@ final class StuckLeader {
     // A follower that is copying a long log makes progress, but may not be worth waiting for.
     long acknowledgedNow =
         partition.mayContinueAlone() ? partition.highWatermark() : leadership.acknowledged();
+    boolean isUnreadable = nowMs < unreadableUntilMs;
+    boolean waits = awaitsCommit() || (isUnreadable && !partition.isOpened());
     boolean commits =
-        partition.reachesCommitQuorum() && (acknowledgedNow != acknowledged || !awaitsCommit());
+        partition.reachesCommitQuorum() && (acknowledgedNow != acknowledged || !waits);
     if (commits || committed || partition.ledEpoch() != epoch || nowMs - tickMs > PAUSE_MS) {
       reportAtMs = nowMs + TIMEOUT_MS;
       busyFollowersDeadlineMs = reportAtMs + BUSY_FOLLOWERS_MS;
-    } else if (nowMs >= reportAtMs && enoughLive() && !waitsForBusyFollowers(nowMs)) {
+    } else if (nowMs >= reportAtMs
+        && enoughLive()
+        && (isUnreadable || !waitsForBusyFollowers(nowMs))) {
       reportAtMs = nowMs + REPEAT_MS;
       services.toController(new PeerMessage.CannotLead(partition.image().id(), epoch));
     }
@@ -70,6 +77,14 @@ final class StuckLeader {
     acknowledged = acknowledgedNow;
     committed = commits;
     tickMs = nowMs;
+  }
+
+  /**
+   * Notes that records for a follower are corrupt. If they are uncommitted, no other replica may
+   * have them, and only another leader can continue.
+   */
+  void onUnreadable() {
+    unreadableUntilMs = services.context().clock().nowMs() + TIMEOUT_MS;
   }
 
   /** Returns true if this replica is the leader and could not commit at the last tick. */
