@@ -9,6 +9,7 @@ import io.dure.sim.SimCluster;
 import io.dure.sim.SimNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -26,7 +27,9 @@ abstract class WrittenCluster {
     cluster = stopped.startAll();
     client = new SimClient(cluster);
     client.awaitServing();
-    TopicId topic = client.createTopic("t", partitionCount, replicas);
+    TopicId topic =
+        client.createTopic(
+            "t", partitionCount, replicas, Map.of("min.insync.replicas", Optional.of("2")));
     partitions =
         IntStream.range(0, partitionCount).mapToObj(i -> new PartitionId(topic, i)).toList();
     partitions.forEach(partition -> client.produceUntilCommitted(partition, "first"));

@@ -17,6 +17,7 @@ class OmittedTopicsTest {
 
   private StoredPoint createAndFail(NodeId... replicas) {
     site.create("offline", replicas);
+    site.configure("offline", "min.insync.replicas", "2");
     site.create("online", site.node(0));
     site.produce("offline", "k=0");
     StoredPoint complete = site.point();
