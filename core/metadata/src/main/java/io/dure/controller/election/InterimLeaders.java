@@ -8,6 +8,7 @@ import io.dure.controller.state.PartitionScan;
 import io.dure.controller.state.Work;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.PartitionImage;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -41,8 +42,8 @@ final class InterimLeaders {
   }
 
   /**
-   * Returns whether the preferred leader of any partition cannot lead now, or a pending change of
-   * the preferred leader is blocked by an offline broker.
+   * Returns whether the preferred leader of any partition cannot lead now, or cannot be changed
+   * because one of its brokers is offline.
    */
   boolean isNeeded() {
     return needed;
@@ -60,9 +61,12 @@ final class InterimLeaders {
    */
   Job update(Runnable then) {
     Set<NodeId> eligible = new HashSet<>();
+    Set<NodeId> offline = new HashSet<>();
     for (BrokerImage broker : context.image().brokers()) {
       if (context.canLead(broker.node())) {
         eligible.add(broker.node());
+      } else if (!broker.live()) {
+        offline.add(broker.node());
       }
     }
     Map<PartitionId, List<NodeId>> stuck = new HashMap<>();
@@ -70,7 +74,7 @@ final class InterimLeaders {
     return new PartitionScan(
             context,
             (_, partition) -> {
-              needed = needed || isAffected(partition, eligible);
+              needed = needed || isAffected(partition, eligible, offline);
               List<NodeId> excluded = stuckLeaders.excluded(partition.id());
               if (!excluded.isEmpty()) {
                 context.backlog().spend(Work.LOOKUP);
@@ -103,9 +107,8 @@ final class InterimLeaders {
         });
   }
 
-  private boolean isAffected(PartitionImage partition, Set<NodeId> eligible) {
+  private boolean isAffected(PartitionImage partition, Set<NodeId> eligible, Set<NodeId> offline) {
     return !eligible.contains(context.preferredLeader(partition))
-        || (!partition.target().isEmpty()
-            && !partition.target().stream().allMatch(context.image()::isLive));
+        || !Collections.disjoint(offline, partition.members());
   }
 }

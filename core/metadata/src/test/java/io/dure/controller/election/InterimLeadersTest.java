@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that leaders stay evenly distributed while a broker is offline. */
 class InterimLeadersTest {
@@ -161,9 +163,10 @@ class InterimLeadersTest {
     }
   }
 
-  /** The balancer assigns new preferred leaders, and a broker fails before leadership has moved. */
-  @Test
-  void leadersStayBalancedWhileReassignmentWaitsForBroker() {
+  /** The balancer has yet to change the preferred leaders when a follower fails. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void leadersStayBalancedWhileReassignmentWaitsForBroker(boolean hasStarted) {
     var first = new Command.Assignment(0, nodes(1, 2, 3));
     var second = new Command.Assignment(1, nodes(1, 2, 3));
     cluster.create(
@@ -173,7 +176,10 @@ class InterimLeadersTest {
       cluster.configure(new MetadataRecord.ManuallyAssigned(each.id(), false));
     }
     cluster.disconnect(3);
-    cluster.configure(new MetadataRecord.TargetSet(cluster.partition("t", 0).id(), nodes(2, 3, 1)));
+    if (hasStarted) {
+      cluster.configure(
+          new MetadataRecord.TargetSet(cluster.partition("t", 0).id(), nodes(2, 3, 1)));
+    }
     replicas.run(10_000, 1, 2);
 
     assertThat(leaderCounts(1, 2)).containsExactly(1L, 1L);
