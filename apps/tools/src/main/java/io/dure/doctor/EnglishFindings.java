@@ -380,7 +380,8 @@ final class EnglishFindings {
               "The budget for {share} is nearly full in a coordinator of broker {broker}. The largest"
                   + " application has {count} {count:ID|IDs} like \"{prefix}*\", using {kib} KiB.",
               "Make this application reuse its IDs. The broker removes abandoned IDs when it needs"
-                  + " their memory, unless they have committed offsets: see docs/sizing.md.");
+                  + " their memory, except groups with committed offsets and transactional IDs that were"
+                  + " reused within 15 minutes: see docs/sizing.md.");
       case TOO_MANY_SEGMENTS ->
           new FindingText(
               "Broker {broker} has so many segments that it is using {percent}% of the {mib} MiB of heap reserved for {share}.",

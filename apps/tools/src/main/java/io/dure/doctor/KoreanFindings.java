@@ -339,7 +339,7 @@ final class KoreanFindings {
               "{broker}번 브로커의 코디네이터에서 {share}에 배정된 메모리가 거의 찼습니다."
                   + " 가장 큰 애플리케이션은 \"{prefix}*\" 형태의 ID {count}개로 {kib} KiB를 사용합니다.",
               "이 애플리케이션이 ID를 재사용하게 하세요. 메모리가 필요하면 브로커가 방치된 ID를 제거하지만,"
-                  + " 커밋된 오프셋이 있는 ID는 유지합니다. docs/sizing.md를 참고하세요.");
+                  + " 커밋된 오프셋이 있는 그룹과 15분 이내에 재사용된 트랜잭션 ID는 유지합니다. docs/sizing.md를 참고하세요.");
       case TOO_MANY_SEGMENTS ->
           new FindingText(
               "{broker}번 브로커의 세그먼트가 너무 많아 {share}에 배정된 힙 {mib} MiB 중 {percent}%를 사용합니다.",

@@ -25,7 +25,7 @@ final class AbandonedGroups {
 
   void check(GroupDecisionBuilder decision) {
     if (!memory.isNearlyFull(0) && table.size() <= maxGroups - maxGroups / 4) {
-      memory.setLargest(Optional.empty());
+      memory.setApplications(Optional.empty());
     } else if (decision.nowMs() >= nextCheckMs) {
       nextCheckMs = decision.nowMs() + CHECK_INTERVAL_MS;
       var applications = new Applications();
@@ -37,7 +37,7 @@ final class AbandonedGroups {
           applications.add(group.id(), group.countedBytes());
         }
       }
-      memory.setLargest(applications.largest());
+      memory.setApplications(Optional.of(applications));
     }
   }
 }

@@ -47,8 +47,7 @@ public final class GroupAdmission {
     long lasting = stored.growth(offsets);
     long pending = producer.map(p -> stored.pendingGrowth(p.id(), offsets)).orElse(0L);
     if (group.isEmpty()) {
-      return memory.admit(
-          memory.growthOfNew(groupId), GroupSize.ofGroup(groupId) + Math.max(lasting, pending));
+      return memory.admitNew(groupId, GroupSize.ofGroup(groupId) + Math.max(lasting, pending));
     }
     return memory.admit(Growth.EXTENSION, lasting) && memory.admit(Growth.OPERATION, pending);
   }
@@ -67,9 +66,8 @@ public final class GroupAdmission {
     Optional<Group> found = table.find(join.groupId());
     long membership = GroupSize.ofMembership(join.protocolType());
     if (found.isEmpty()) {
-      return memory.admit(
-          memory.growthOfNew(join.groupId()),
-          GroupSize.ofGroup(join.groupId()) + membership + bytes);
+      return memory.admitNew(
+          join.groupId(), GroupSize.ofGroup(join.groupId()) + membership + bytes);
     }
     Group group = found.get();
     Optional<Member> known =
@@ -108,6 +106,6 @@ public final class GroupAdmission {
   boolean admitNew(String groupId, long bytes) {
     return table.find(groupId).isPresent()
         ? memory.admit(Growth.EXTENSION, bytes)
-        : memory.admit(memory.growthOfNew(groupId), GroupSize.ofGroup(groupId) + bytes);
+        : memory.admitNew(groupId, GroupSize.ofGroup(groupId) + bytes);
   }
 }

@@ -70,7 +70,7 @@ final class TxnAdmission {
     if (turn.nowMs() >= nextSearchMs && isNearlyFull(bytes) && bytes <= memory.limitBytes() / 2) {
       evict(id, bytes, turn);
     }
-    boolean fits = fits(id, bytes, memory.growthOfNew(id));
+    boolean fits = fits(id, bytes, memory.growthOfNew(id, bytes));
     if (!fits) {
       memory.countRejection("this broker");
     }
@@ -89,11 +89,20 @@ final class TxnAdmission {
     return memory.isNearlyFull(bytes) || table.size() > settings.maxIds() / 4 * 3;
   }
 
-  /** Stops reporting an application once the shard has room again. */
+  /**
+   * Reports the applications while the shard is nearly full, also if no request has arrived yet.
+   */
   void onExpiry() {
     if (!isNearlyFull(0)) {
-      memory.setLargest(Optional.empty());
+      memory.setApplications(Optional.empty());
+      return;
     }
+    var applications = new Applications();
+    for (TxnResponse.Entry each : table.all()) {
+      String id = each.transactionalId();
+      applications.add(id, TxnSize.of(id, each.transaction().partitions()));
+    }
+    memory.setApplications(Optional.of(applications));
   }
 
   private void evict(String requester, long neededBytes, TxnDecisionBuilder turn) {
@@ -122,7 +131,7 @@ final class TxnAdmission {
         idle.add(new IdleId(id, prefix, each.transaction(), bytes));
       }
     }
-    memory.setLargest(applications.largest());
+    memory.setApplications(Optional.of(applications));
     idle.sort(
         Comparator.comparingLong((IdleId it) -> it.last().updateMs())
             .thenComparingLong(it -> it.last().producerId()));

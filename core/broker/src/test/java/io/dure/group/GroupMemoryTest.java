@@ -175,6 +175,16 @@ class GroupMemoryTest {
   }
 
   @Test
+  void secondLeakLeavesRoomForOthers() {
+    fillWithGroups();
+    shard.advanceTime(100);
+    IntStream.range(0, 1_000).forEach(i -> shard.commit("other-" + i, 1, ""));
+
+    assertThat(shard.commit("other-5000", 1, "")).isEqualTo(WireError.POLICY_VIOLATION);
+    assertThat(shard.commit("billing", 1, "")).isEqualTo(WireError.NONE);
+  }
+
+  @Test
   void fullShardDeletesOnlyGroupsWithoutMembersAndOffsets() {
     shard.createTopics(1, List.of("t"));
     subscribe("active", "a", 0, "t");

@@ -126,6 +126,16 @@ class TxnMemoryTest {
   }
 
   @Test
+  void severalLeaksOfReusedIdsLeaveRoomForAnotherApplication() {
+    for (String leak : List.of("worker-", "api-", "batch-")) {
+      IntStream.range(0, 2_000).forEach(i -> init(leak + i / 2));
+      assertThat(init(leak + 5_000).error()).isEqualTo(WireError.POLICY_VIOLATION);
+    }
+
+    assertThat(errorOf(transact("another"))).isEqualTo(WireError.NONE);
+  }
+
+  @Test
   void abandonedIdsMakeRoomForALargeTransaction() {
     IntStream.range(0, 1_000).forEach(i -> transact("id" + i));
 

@@ -22,6 +22,8 @@ public final class MemoryBudget {
     NEW,
     /** A new entity while another application fills the budget: accepted up to 29/32. */
     NEW_OF_OTHER_APPLICATION,
+    /** A new entity of an application that has hardly any: accepted up to 59/64. */
+    NEW_OF_SMALL_APPLICATION,
     /** Growth of an existing entity: accepted up to 15/16 of the limit. */
     EXTENSION,
     /**
@@ -39,6 +41,7 @@ public final class MemoryBudget {
   private final AtomicLong evictions = new AtomicLong();
   private final Map<MemoryBudget, Applications.Usage> largestByPart = new ConcurrentHashMap<>();
   private volatile Optional<String> largestPrefix = Optional.empty();
+  private volatile Optional<Applications> applications = Optional.empty();
   private volatile long limitBytes;
   private volatile long loadedBytes;
 
@@ -102,6 +105,7 @@ public final class MemoryBudget {
       // Reject a series of large entities early enough to leave room for small ones.
       case NEW -> limitBytes - 2 * reserve - bytes / 8;
       case NEW_OF_OTHER_APPLICATION -> limitBytes - 3 * reserve / 2 - bytes / 8;
+      case NEW_OF_SMALL_APPLICATION -> limitBytes - 5 * reserve / 4 - bytes / 8;
       case EXTENSION -> last - reserve;
       case OPERATION -> last;
     };
@@ -174,26 +178,49 @@ public final class MemoryBudget {
     return usedBytes() + bytes > limitBytes / 4 * 3;
   }
 
-  /** Records the application that uses most of this part, or empty if the part has room. */
-  public void setLargest(Optional<Applications.Usage> application) {
-    Optional<Applications.Usage> largest = application.filter(it -> it.bytes() >= usedBytes() / 8);
+  /** Records which applications use this part, or empty if it has room. */
+  public void setApplications(Optional<Applications> all) {
+    applications = all.map(it -> it.withAtLeast(limitBytes / 1_024));
+    Optional<Applications.Usage> largest =
+        all.flatMap(Applications::largest).filter(it -> it.bytes() >= usedBytes() / 8);
     largestPrefix = largest.map(Applications.Usage::prefix);
     if (parent != null) {
       parent.largestByPart.compute(this, (_, _) -> largest.orElse(null));
     }
   }
 
-  /** Returns the kind of growth for a new group or transactional ID. */
-  public Growth growthOfNew(String id) {
-    return largestPrefix.filter(it -> !it.equals(Applications.prefixOf(id))).isPresent()
-        ? Growth.NEW_OF_OTHER_APPLICATION
-        : Growth.NEW;
+  /**
+   * Returns the kind of growth for a new group or transactional ID. An application gets only a
+   * quarter of what is left for small ones, so that several leaks together do not use it up. Only
+   * the owner of this part may call this method.
+   */
+  public Growth growthOfNew(String id, long bytes) {
+    Optional<Applications> known = applications;
+    if (known.isEmpty()) {
+      return Growth.NEW;
+    }
+    String prefix = Applications.prefixOf(id);
+    Growth usual =
+        largestPrefix.filter(it -> !it.equals(prefix)).isPresent()
+            ? Growth.NEW_OF_OTHER_APPLICATION
+            : Growth.NEW;
+    Growth small = Growth.NEW_OF_SMALL_APPLICATION;
+    if (fits(usual, bytes) || !fits(small, bytes + 4 * known.get().bytesOf(prefix))) {
+      return usual;
+    }
+    known.get().add(id, bytes);
+    return small;
+  }
+
+  /** Like {@link #admit}, for a new group. */
+  public boolean admitNew(String id, long bytes) {
+    return admit(growthOfNew(id, bytes), bytes);
   }
 
   /** Releases all memory of this part. */
   public void clear() {
     release(usedBytes());
-    setLargest(Optional.empty());
+    setApplications(Optional.empty());
   }
 
   /** Counts and reports a request that {@code owner} has rejected or delayed for lack of memory. */

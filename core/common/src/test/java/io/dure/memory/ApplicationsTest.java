@@ -29,7 +29,9 @@ class ApplicationsTest {
   void budgetReportsTheLargestApplicationOfItsCurrentPartsToPermittedUsers() {
     var budget = new MemoryBudget(1_000);
     List<MemoryBudget> parts = Stream.of("a", "b", "c").map(it -> budget.part(it, 100)).toList();
-    parts.forEach(it -> it.setLargest(Optional.of(new Applications.Usage("job-", 2, 90))));
+    var applications = new Applications();
+    applications.add(new Applications.Usage("job-", 2, 90));
+    parts.forEach(it -> it.setApplications(Optional.of(applications)));
 
     parts.getFirst().clear();
 

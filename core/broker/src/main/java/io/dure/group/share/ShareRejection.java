@@ -42,9 +42,7 @@ public record ShareRejection(WireError error, String message) {
               WireError.POLICY_VIOLATION,
               "The coordinator has reached its limit of groups. Delete unused groups."));
     }
-    return table
-            .memory()
-            .admit(table.memory().growthOfNew(groupId), ShareSize.ofGroup(groupId) + contentBytes)
+    return table.memory().admitNew(groupId, ShareSize.ofGroup(groupId) + contentBytes)
         ? Optional.empty()
         : Optional.of(NO_MEMORY);
   }
