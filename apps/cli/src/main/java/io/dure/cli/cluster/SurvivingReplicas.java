@@ -222,7 +222,7 @@ record SurvivingReplicas(
         copy.get()
             .flaw()
             .map(flaw -> new Cell(flaw + lead(broker), Style.WARN))
-            .orElseGet(() -> Cell.of("complete" + lead(broker))));
+            .orElseGet(() -> Cell.of("undamaged" + lead(broker))));
   }
 
   private String lead(int broker) {

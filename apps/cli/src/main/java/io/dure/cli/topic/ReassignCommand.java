@@ -159,6 +159,11 @@ final class ReassignCommand implements Callable<Integer>, RequiredAccess.Known {
           .line(
               "warning: this deletes %s of %s, which then tolerates fewer broker failures"
                   .formatted(Plural.count(removed, "replica"), name));
+      if (plan.values().stream().anyMatch(it -> it.size() == 2)) {
+        TerminalOutput.standardError()
+            .line(
+                "warning: while one of two replicas is offline, new records are on one disk only, unless min.insync.replicas stops the writes");
+      }
       cluster.settings().announceFallback();
       if (!yes && StandardStreams.isInteractive()) {
         Confirmation.require("Lower the number of replicas?");

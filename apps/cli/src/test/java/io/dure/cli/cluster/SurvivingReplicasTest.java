@@ -55,8 +55,8 @@ class SurvivingReplicasTest {
     assertThat(survivors().missingRecords()).isEqualTo(10);
     assertThat(lines())
         .containsExactly(
-            "orders-0|1|live|10|89|6|2.0 KB|complete",
-            "orders-0|2|live|10|79|7|2.0 KB|complete; would become leader (10 records behind"
+            "orders-0|1|live|10|89|6|2.0 KB|undamaged",
+            "orders-0|2|live|10|79|7|2.0 KB|undamaged; would become leader (10 records behind"
                 + " the longest replica)",
             "orders-0|3|offline|-|-|-|-|unknown",
             "orders-0|4|live|-|-|-|-|unknown");

@@ -58,7 +58,7 @@ class RecoverIT {
                 .contains("orders-0", "3, 4", "No changes were made", "--yes-lose-data")
                 .containsPattern("orders-0 +3 +offline +- .*unknown")
                 .containsPattern(
-                    "orders-0 +1 +live +0 +0 .*complete; would become leader \\(longest"
+                    "orders-0 +1 +live +0 +0 .*undamaged; would become leader \\(longest"
                         + " surviving replica\\)");
           });
       int best = wouldLead(bootstrap);
