@@ -206,9 +206,11 @@ public final class LogStartOffset {
       if (waiting.isEmpty()) {
         waiting = new ArrayList<>(1);
       }
-      waiting.add(new PendingDelete(to, deadlineMs, caller, done));
+      // After a restart, the current start is not yet known to be durable on any replica.
+      long start = Math.max(to, groupCommitLog.log().startOffset());
+      waiting.add(new PendingDelete(start, deadlineMs, caller, done));
       moveTo(to);
-      if (groupCommitLog.log().durableStart() < to) {
+      if (groupCommitLog.log().durableStart() < start) {
         groupCommitLog.makeStartDurable();
       }
       resendToFollowers(context.clock().nowMs());
