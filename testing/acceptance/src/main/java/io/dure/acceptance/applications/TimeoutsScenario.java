@@ -64,7 +64,7 @@ public final class TimeoutsScenario implements Scenario {
       output.checkExactlyOnce(input.count());
     }
 
-    // Flink loses an aborted transaction that belongs to a completed checkpoint, also on Kafka.
+    // Flink loses an aborted transaction that belongs to a completed checkpoint.
     flink.await(input.count() - 1, input.count());
     context.checks().check(true, "Flink continues after its transaction was aborted", "");
     context.checks().summary("all applications continued");
