@@ -27,6 +27,11 @@
       <version>${picocli.version}</version>
     </dependency>
     <dependency>
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
+      <version>${hdrhistogram.version}</version>
+    </dependency>
+    <dependency>
       <groupId>io.dure</groupId>
       <artifactId>dure-common</artifactId>
       <version>${project.version}</version>

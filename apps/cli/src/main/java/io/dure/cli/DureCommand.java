@@ -20,6 +20,7 @@ import io.dure.cli.mirror.MirrorCommand;
 import io.dure.cli.profile.ProfileCommand;
 import io.dure.cli.queue.QueueCommand;
 import io.dure.cli.records.ConsumeCommand;
+import io.dure.cli.records.PerfCommand;
 import io.dure.cli.records.ProduceCommand;
 import io.dure.cli.security.AclCommand;
 import io.dure.cli.security.AuditCommand;
@@ -55,6 +56,7 @@ public final class DureCommand {
     COMMANDS.put("token", TokenCommand.class);
     COMMANDS.put("status", StatusCommand.class);
     COMMANDS.put("doctor", DoctorCommand.class);
+    COMMANDS.put("perf", PerfCommand.class);
     COMMANDS.put("topic", TopicCommand.class);
     COMMANDS.put("produce", ProduceCommand.class);
     COMMANDS.put("consume", ConsumeCommand.class);

@@ -8,7 +8,7 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import picocli.CommandLine.Option;
 
-/** The options of {@code dure produce} that configure the producer. */
+/** The options of {@code dure produce} and {@code dure perf} that configure the producer. */
 final class ProduceSettings {
   private static final String REQUEST_SIZE = ProducerConfig.MAX_REQUEST_SIZE_CONFIG;
   private static final String TRANSACTIONAL_ID = ProducerConfig.TRANSACTIONAL_ID_CONFIG;
@@ -37,7 +37,9 @@ final class ProduceSettings {
       }
       if (key.matches("transaction.*|(key|value)\\.serializer")) {
         throw new CommandException(
-            "-X cannot set " + key + ", because produce uses no transactions and no serializers");
+            "-X cannot set "
+                + key
+                + ", because this command uses no transactions and no serializers");
       }
       if (!ProducerConfig.configNames().contains(key)) {
         throw new CommandException(
@@ -61,7 +63,9 @@ final class ProduceSettings {
       // Using an application's ID would also fence that application.
       TerminalOutput.standardError()
           .line(
-              "warning: " + TRANSACTIONAL_ID + " is ignored, because produce uses no transactions");
+              "warning: "
+                  + TRANSACTIONAL_ID
+                  + " is ignored, because this command uses no transactions");
     }
     settings.remove("default.api.timeout.ms");
     settings.put("acks", "all");

@@ -42,6 +42,7 @@ final class InterfaceSamples {
           "topic create orders -p 1 -c retention.ms=-1",
           "produce orders -m a -m b -m c --key k --header h=v",
           "consume orders --to-end",
+          "perf --duration 1s --max-bytes 10KiB -p 1",
           "group reset app --topic orders --to 1 --create",
           "topic producers orders");
       groups(dure, cluster, client);
