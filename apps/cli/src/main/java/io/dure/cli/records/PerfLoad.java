@@ -2,12 +2,12 @@ package io.dure.cli.records;
 
 import io.dure.cli.terminal.CommandException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
@@ -51,7 +51,7 @@ final class PerfLoad {
   private final Shape shape;
   private final byte[] random;
   private final Recorder recorder = new Recorder(3);
-  private final AtomicReference<Exception> failure = new AtomicReference<>();
+  private final CompletableFuture<Exception> failure = new CompletableFuture<>();
 
   PerfLoad(Producer<byte[], byte[]> producer, String topic, Shape shape) {
     this.producer = producer;
@@ -79,7 +79,7 @@ final class PerfLoad {
       long nowNs = System.nanoTime();
       Histogram latest = recorder.getIntervalHistogram();
       all.add(latest);
-      if (failure.get() != null) {
+      if (failure.isDone()) {
         throw new ExecutionException(failure.get());
       }
       if (isDone) {
@@ -119,7 +119,7 @@ final class PerfLoad {
       while (dueNs - System.nanoTime() > 0) {
         LockSupport.parkNanos(dueNs - System.nanoTime());
       }
-    } while (sent < maxRecords && endNs - System.nanoTime() > 0 && failure.get() == null);
+    } while (sent < maxRecords && endNs - System.nanoTime() > 0 && !failure.isDone());
     producer.flush();
   }
 
@@ -135,7 +135,7 @@ final class PerfLoad {
               if (error == null) {
                 recorder.recordValue(TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - dueNs));
               } else {
-                failure.compareAndSet(null, error);
+                failure.complete(error);
               }
             });
   }
