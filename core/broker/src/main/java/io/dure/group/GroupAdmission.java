@@ -47,9 +47,11 @@ public final class GroupAdmission {
     long lasting = stored.growth(offsets);
     long pending = producer.map(p -> stored.pendingGrowth(p.id(), offsets)).orElse(0L);
     if (group.isEmpty()) {
-      return memory.admitNew(groupId, GroupSize.ofGroup(groupId) + Math.max(lasting, pending));
+      return memory.admit(
+          groupId, Growth.NEW, GroupSize.ofGroup(groupId) + Math.max(lasting, pending));
     }
-    return memory.admit(Growth.EXTENSION, lasting) && memory.admit(Growth.OPERATION, pending);
+    return memory.admit(groupId, Growth.EXTENSION, lasting)
+        && memory.admit(groupId, Growth.OPERATION, pending);
   }
 
   /**
@@ -66,18 +68,19 @@ public final class GroupAdmission {
     Optional<Group> found = table.find(join.groupId());
     long membership = GroupSize.ofMembership(join.protocolType());
     if (found.isEmpty()) {
-      return memory.admitNew(
-          join.groupId(), GroupSize.ofGroup(join.groupId()) + membership + bytes);
+      return memory.admit(
+          join.groupId(), Growth.NEW, GroupSize.ofGroup(join.groupId()) + membership + bytes);
     }
     Group group = found.get();
     Optional<Member> known =
         group.member(ref.memberId()).or(() -> ref.instanceId().flatMap(group::staticMember));
     if (known.isPresent()) {
-      return memory.admit(Growth.OPERATION, bytes - known.get().sizeBytes());
+      return memory.admit(group.id(), Growth.OPERATION, bytes - known.get().sizeBytes());
     }
     // A group that is still being created may not use the last reserve.
     boolean established = group.generation() > 0 || !group.offsets().isEmpty();
     return memory.admit(
+        group.id(),
         established ? memory.stepOf(group.membershipBytes()) : Growth.EXTENSION,
         bytes + (group.size() == 0 ? membership : 0));
   }
@@ -86,7 +89,7 @@ public final class GroupAdmission {
   public boolean admitAssignments(Group group, GroupRecord.GroupStored record) {
     long before = group.members().stream().mapToLong(m -> m.assignment().sizeBytes()).sum();
     long after = record.members().stream().mapToLong(m -> m.assignment().sizeBytes()).sum();
-    return memory.admit(Growth.OPERATION, after - before);
+    return memory.admit(group.id(), Growth.OPERATION, after - before);
   }
 
   /** Admits a KIP-848 heartbeat, which may add a member or change a subscription. */
@@ -105,7 +108,7 @@ public final class GroupAdmission {
   /** Admits the first member of a consumer or streams group. */
   boolean admitNew(String groupId, long bytes) {
     return table.find(groupId).isPresent()
-        ? memory.admit(Growth.EXTENSION, bytes)
-        : memory.admitNew(groupId, GroupSize.ofGroup(groupId) + bytes);
+        ? memory.admit(groupId, Growth.EXTENSION, bytes)
+        : memory.admit(groupId, Growth.NEW, GroupSize.ofGroup(groupId) + bytes);
   }
 }

@@ -48,7 +48,7 @@ public final class GroupTable {
   }
 
   private void recount(String groupId) {
-    find(groupId).ifPresent(group -> memory.add(group.recount()));
+    find(groupId).ifPresent(group -> memory.add(groupId, group.recount()));
   }
 
   public Optional<Group> find(String groupId) {
@@ -146,7 +146,7 @@ public final class GroupTable {
   private void drop(String groupId) {
     Group dropped = groups.remove(groupId);
     if (dropped != null) {
-      memory.add(-dropped.countedBytes());
+      memory.add(groupId, -dropped.countedBytes());
     }
     Alarm alarm = alarmOf.remove(groupId);
     if (alarm != null) {

@@ -101,7 +101,7 @@ final class StreamsGroups {
       return rejection;
     }
     long growth = StreamsHeartbeats.sizeOfNew(join, image) - group.sizeBytes();
-    if (!memory.admit(memory.stepOf(group.sizeBytes() + growth), growth)) {
+    if (!memory.admit(group.id(), memory.stepOf(group.sizeBytes() + growth), growth)) {
       return Optional.of(noMemory());
     }
     change.apply();

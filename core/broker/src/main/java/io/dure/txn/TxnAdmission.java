@@ -63,26 +63,32 @@ final class TxnAdmission {
   /** Returns whether the ID fits with the given partitions, and counts a rejection if not. */
   boolean admit(String id, Set<NamedPartition> partitions, TxnDecisionBuilder turn) {
     long bytes = TxnSize.of(id, partitions);
-    if (fits(id, bytes, MemoryBudget.Growth.NEW)) {
+    if (fits(id, bytes)) {
       return true;
     }
     // A request that could never fit must not evict anything.
     if (turn.nowMs() >= nextSearchMs && isNearlyFull(bytes) && bytes <= memory.limitBytes() / 2) {
       evict(id, bytes, turn);
     }
-    boolean fits = fits(id, bytes, memory.growthOfNew(id, bytes));
+    boolean fits = fits(id, bytes) || newIdFitsInReserve(id, bytes);
     if (!fits) {
       memory.countRejection("this broker");
     }
     return fits;
   }
 
-  private boolean fits(String id, long bytes, MemoryBudget.Growth ifNew) {
+  private boolean fits(String id, long bytes) {
     if (table.find(id).isPresent()) {
-      return memory.fits(memory.stepOf(bytes), bytes - table.sizeBytes(id));
+      return memory.fits(id, memory.stepOf(bytes), bytes - table.sizeBytes(id));
     }
-    int reservedIds = ifNew == MemoryBudget.Growth.NEW ? 0 : settings.maxIds() / STEP_DIVISOR;
-    return table.size() < settings.maxIds() + reservedIds && memory.fits(ifNew, bytes);
+    return table.size() < settings.maxIds() && memory.fits(MemoryBudget.Growth.NEW, bytes);
+  }
+
+  private boolean newIdFitsInReserve(String id, long bytes) {
+    return table.find(id).isEmpty()
+        && memory.isOfOtherApplication(id)
+        && table.size() < settings.maxIds() + settings.maxIds() / STEP_DIVISOR
+        && memory.fits(id, MemoryBudget.Growth.NEW, bytes);
   }
 
   private boolean isNearlyFull(long bytes) {
@@ -111,8 +117,7 @@ final class TxnAdmission {
       turn.forget(each.idle().id());
       memory.countEvictions(1);
       if (memory.usedBytes() <= targetBytes
-          && (fits(requester, neededBytes, MemoryBudget.Growth.NEW)
-              || !isNearlyFull(neededBytes))) {
+          && (fits(requester, neededBytes) || !isNearlyFull(neededBytes))) {
         return;
       }
     }

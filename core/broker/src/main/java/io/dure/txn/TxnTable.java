@@ -67,7 +67,7 @@ final class TxnTable {
       case TxnRecord.Stored(String id, Transaction now) -> transactions.put(id, now);
       case TxnRecord.Forgotten(String id) -> transactions.remove(id);
     }
-    memory.add(sizeBytes(record.transactionalId()) - beforeBytes);
+    memory.add(record.transactionalId(), sizeBytes(record.transactionalId()) - beforeBytes);
   }
 
   /** Like {@link #apply(TxnRecord)}, but for a newly produced record. */

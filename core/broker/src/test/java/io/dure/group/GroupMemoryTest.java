@@ -175,6 +175,45 @@ class GroupMemoryTest {
   }
 
   @Test
+  void growingGroupsOfOneApplicationLeaveRoomForOthers() {
+    shard.commit("billing", 1, "");
+    fillWithGroups();
+    shard.advanceTime(100);
+
+    fill(i -> shard.commit("flood" + i, 2, ""));
+    fill(i -> shard.join("flood" + i, "", false, 10).error());
+    fill(i -> shard.commitInTransaction("flood" + i, i, 1));
+
+    assertThat(shard.commit("shipping", 1, "")).isEqualTo(WireError.NONE);
+    assertThat(shard.commit("billing", 5, "")).isEqualTo(WireError.NONE);
+    assertThat(shard.join("billing", "", false, 100).error()).isEqualTo(WireError.NONE);
+  }
+
+  @Test
+  void failoversDoNotGiveTheReserveToTheLargestApplication() {
+    fillWithGroups();
+    for (int round = 0; round < 20; round++) {
+      shard.failOver(LIMIT);
+      shard.advanceTime(100);
+      fill(i -> shard.commit("flood" + i, 2, ""));
+    }
+
+    assertThat(shard.commit("shipping", 1, "")).isEqualTo(WireError.NONE);
+  }
+
+  @Test
+  void groupsWithoutCommonPrefixLeaveRoomForExistingOnes() {
+    shard.commit("billing", 1, "");
+    fillWithGroups();
+    shard.advanceTime(100);
+
+    fill(i -> shard.commit("x" + i + "x", 1, ""));
+
+    assertThat(shard.commit("billing", 3, "")).isEqualTo(WireError.NONE);
+    assertThat(shard.join("flood0", "", false, 100).error()).isEqualTo(WireError.NONE);
+  }
+
+  @Test
   void secondLeakLeavesRoomForOthers() {
     fillWithGroups();
     shard.advanceTime(100);

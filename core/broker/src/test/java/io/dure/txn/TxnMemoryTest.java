@@ -136,6 +136,16 @@ class TxnMemoryTest {
   }
 
   @Test
+  void transactionsOfExistingIdsLeaveRoomForAnotherApplication() {
+    fill();
+
+    assertThat(IntStream.range(0, 100).mapToObj(i -> add("id" + i, 1)))
+        .contains(WireError.NONE, WireError.POLICY_VIOLATION);
+
+    assertThat(errorOf(transact("another"))).isEqualTo(WireError.NONE);
+  }
+
+  @Test
   void abandonedIdsMakeRoomForALargeTransaction() {
     IntStream.range(0, 1_000).forEach(i -> transact("id" + i));
 

@@ -56,13 +56,6 @@ public final class Applications {
     return byPrefix.merge(usage.prefix(), usage, Usage::plus).prefix();
   }
 
-  /** Returns a copy without the applications that use less memory. */
-  Applications withAtLeast(long bytes) {
-    var copy = new Applications();
-    byPrefix.values().stream().filter(it -> it.bytes() >= bytes).forEach(copy::add);
-    return copy;
-  }
-
   public long bytesOf(String prefix) {
     Usage usage = byPrefix.get(prefix);
     return usage == null ? 0 : usage.bytes();

@@ -20,10 +20,8 @@ public final class MemoryBudget {
   public enum Growth {
     /** A new entity, such as a group: accepted up to 14/16 of the limit. */
     NEW,
-    /** A new entity while another application fills the budget: accepted up to 29/32. */
+    /** A new entity while another application fills the budget: accepted up to 119/128. */
     NEW_OF_OTHER_APPLICATION,
-    /** A new entity of an application that has hardly any: accepted up to 59/64. */
-    NEW_OF_SMALL_APPLICATION,
     /** Growth of an existing entity: accepted up to 15/16 of the limit. */
     EXTENSION,
     /**
@@ -40,8 +38,7 @@ public final class MemoryBudget {
   private final AtomicLong rejections = new AtomicLong();
   private final AtomicLong evictions = new AtomicLong();
   private final Map<MemoryBudget, Applications.Usage> largestByPart = new ConcurrentHashMap<>();
-  private volatile Optional<String> largestPrefix = Optional.empty();
-  private volatile Optional<Applications> applications = Optional.empty();
+  private final ApplicationShares shares = new ApplicationShares();
   private volatile long limitBytes;
   private volatile long loadedBytes;
 
@@ -98,14 +95,32 @@ public final class MemoryBudget {
             && total.usedBytes() + bytes <= total.ceiling(growth, bytes));
   }
 
+  /**
+   * Returns whether a group or transactional ID may grow, given the {@link ApplicationShares}. Only
+   * the owner of this part may call the methods that take an ID.
+   */
+  public boolean fits(String id, Growth growth, long bytes) {
+    if (isExceeded()) {
+      // State from a larger heap needs all of its reserves, and new IDs are rejected in any case.
+      return fits(growth, bytes);
+    }
+    return fits(
+        growth == Growth.NEW && isOfOtherApplication(id) ? Growth.NEW_OF_OTHER_APPLICATION : growth,
+        bytes + shares.requiredFreeBytes(id, growth, bytes, inReserveBytes() + bytes));
+  }
+
+  /** Returns the usage above the start of the reserves, which is negative below it. */
+  private long inReserveBytes() {
+    return usedBytes() - ceiling(Growth.NEW, 0);
+  }
+
   private long ceiling(Growth growth, long bytes) {
     long reserve = limitBytes / 16;
     long last = loadedBytes > limitBytes ? loadedBytes + 2 * reserve : limitBytes;
     return switch (growth) {
       // Reject a series of large entities early enough to leave room for small ones.
       case NEW -> limitBytes - 2 * reserve - bytes / 8;
-      case NEW_OF_OTHER_APPLICATION -> limitBytes - 3 * reserve / 2 - bytes / 8;
-      case NEW_OF_SMALL_APPLICATION -> limitBytes - 5 * reserve / 4 - bytes / 8;
+      case NEW_OF_OTHER_APPLICATION -> limitBytes - 9 * reserve / 8;
       case EXTENSION -> last - reserve;
       case OPERATION -> last;
     };
@@ -130,11 +145,20 @@ public final class MemoryBudget {
    */
   public void markLoaded() {
     loadedBytes = usedBytes();
+    shares.reset();
   }
 
   /** Like {@link #fits}, but also counts a rejection if there is no room. */
   public boolean admit(Growth growth, long bytes) {
-    boolean fits = fits(growth, bytes);
+    return counted(fits(growth, bytes));
+  }
+
+  /** Like {@link #fits(String, Growth, long)}, but also counts a rejection. */
+  public boolean admit(String id, Growth growth, long bytes) {
+    return counted(fits(id, growth, bytes));
+  }
+
+  private boolean counted(boolean fits) {
     if (!fits) {
       countRejection("this broker");
     }
@@ -161,6 +185,14 @@ public final class MemoryBudget {
     }
   }
 
+  /** Adds or releases memory of a group or transactional ID. */
+  public void add(String id, long bytes) {
+    if (bytes != 0) {
+      add(bytes);
+      shares.onChange(id, bytes, inReserveBytes());
+    }
+  }
+
   public void release(long bytes) {
     add(-bytes);
   }
@@ -180,41 +212,17 @@ public final class MemoryBudget {
 
   /** Records which applications use this part, or empty if it has room. */
   public void setApplications(Optional<Applications> all) {
-    applications = all.map(it -> it.withAtLeast(limitBytes / 1_024));
     Optional<Applications.Usage> largest =
         all.flatMap(Applications::largest).filter(it -> it.bytes() >= usedBytes() / 8);
-    largestPrefix = largest.map(Applications.Usage::prefix);
+    shares.setLargest(all.isPresent(), largest);
     if (parent != null) {
       parent.largestByPart.compute(this, (_, _) -> largest.orElse(null));
     }
   }
 
-  /**
-   * Returns the kind of growth for a new group or transactional ID. An application gets only a
-   * quarter of what is left for small ones, so that several leaks together do not use it up. Only
-   * the owner of this part may call this method.
-   */
-  public Growth growthOfNew(String id, long bytes) {
-    Optional<Applications> known = applications;
-    if (known.isEmpty()) {
-      return Growth.NEW;
-    }
-    String prefix = Applications.prefixOf(id);
-    Growth usual =
-        largestPrefix.filter(it -> !it.equals(prefix)).isPresent()
-            ? Growth.NEW_OF_OTHER_APPLICATION
-            : Growth.NEW;
-    Growth small = Growth.NEW_OF_SMALL_APPLICATION;
-    if (fits(usual, bytes) || !fits(small, bytes + 4 * known.get().bytesOf(prefix))) {
-      return usual;
-    }
-    known.get().add(id, bytes);
-    return small;
-  }
-
-  /** Like {@link #admit}, for a new group. */
-  public boolean admitNew(String id, long bytes) {
-    return admit(growthOfNew(id, bytes), bytes);
+  /** Returns whether this part is nearly full, but not because of the application of the ID. */
+  public boolean isOfOtherApplication(String id) {
+    return shares.isOther(id);
   }
 
   /** Releases all memory of this part. */

@@ -26,7 +26,7 @@ record AssignableTopics(List<TopicImage> topics, boolean complete) {
       growth += AssignmentSize.of(Math.min(added, group.size()), added);
     }
     MemoryBudget memory = environment.memory();
-    if (memory.admit(memory.stepOf(group.sizeBytes() + growth), growth)) {
+    if (memory.admit(group.id(), memory.stepOf(group.sizeBytes() + growth), growth)) {
       return new AssignableTopics(all, true);
     }
 

@@ -96,8 +96,9 @@ public final class ConsumerSize {
         group.member(memberId).or(() -> terms.instanceId().flatMap(group::staticMember));
     return known.isPresent()
         ? memory.admit(
+            group.id(),
             MemoryBudget.Growth.OPERATION,
             bytes - ofMember(group.id(), known.get().id(), known.get().subscription()))
-        : memory.admit(memory.stepOf(group.sizeBytes()), bytes);
+        : memory.admit(group.id(), memory.stepOf(group.sizeBytes()), bytes);
   }
 }

@@ -38,7 +38,7 @@ final class PatternMatches {
         return;
       }
       long growth = ConsumerSize.ofNames(found.get()) - ConsumerSize.ofNames(before);
-      if (!environment.memory().admit(MemoryBudget.Growth.EXTENSION, growth)) {
+      if (!environment.memory().admit(group.id(), MemoryBudget.Growth.EXTENSION, growth)) {
         var kept = new TreeSet<>(before);
         kept.retainAll(found.get());
         store(group, regex, kept, environment, recordSink);

@@ -110,7 +110,9 @@ final class DeliveryStore {
     }
     boolean fits =
         table.find(key).isPresent()
-            || table.memory().admit(Growth.EXTENSION, ShareSize.ofPartition(key.groupId()));
+            || table
+                .memory()
+                .admit(key.groupId(), Growth.EXTENSION, ShareSize.ofPartition(key.groupId()));
     return fits ? WireError.NONE : WireError.POLICY_VIOLATION;
   }
 

@@ -3,6 +3,7 @@ package io.dure.group.share;
 import io.dure.group.member.Sessions;
 import io.dure.group.share.ShareCommand.Heartbeat;
 import io.dure.group.share.ShareMember.Assigned;
+import io.dure.memory.MemoryBudget;
 import io.dure.memory.MemoryBudget.Growth;
 import io.dure.share.core.ShareDefaults;
 import io.dure.share.core.ShareSettings;
@@ -79,10 +80,12 @@ final class ShareMembership {
         ShareSize.ofMember(group.id(), updated(request, known, 0, Assigned.NONE))
             - known.map(member -> ShareSize.ofMember(group.id(), member)).orElse(0L);
     // The first member may use the last reserve, because only members can reduce a large state.
-    Growth kind = group.isEmpty() ? table.memory().stepOf(growth) : Growth.EXTENSION;
-    return table.memory().admit(kind, growth)
-        ? Optional.empty()
-        : Optional.of(ShareRejection.NO_MEMORY);
+    MemoryBudget memory = table.memory();
+    boolean fits =
+        group.isEmpty()
+            ? memory.admit(memory.stepOf(growth), growth)
+            : memory.admit(group.id(), Growth.EXTENSION, growth);
+    return fits ? Optional.empty() : Optional.of(ShareRejection.NO_MEMORY);
   }
 
   private ShareResponse.Heartbeat accept(Heartbeat request, ShareContext context) {

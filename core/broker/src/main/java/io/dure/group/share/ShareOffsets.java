@@ -194,7 +194,7 @@ final class ShareOffsets {
     if (!table.contains(groupId)) {
       return ShareRejection.ofNewGroup(groupId, bytes, table, context);
     }
-    return table.memory().admit(Growth.EXTENSION, Math.max(0, bytes))
+    return table.memory().admit(groupId, Growth.EXTENSION, Math.max(0, bytes))
         ? Optional.empty()
         : Optional.of(ShareRejection.NO_MEMORY);
   }

@@ -1,6 +1,7 @@
 package io.dure.group.share;
 
 import io.dure.codec.FieldWriter;
+import io.dure.memory.MemoryBudget;
 import io.dure.wire.WireError;
 import java.util.Optional;
 
@@ -42,7 +43,9 @@ public record ShareRejection(WireError error, String message) {
               WireError.POLICY_VIOLATION,
               "The coordinator has reached its limit of groups. Delete unused groups."));
     }
-    return table.memory().admitNew(groupId, ShareSize.ofGroup(groupId) + contentBytes)
+    return table
+            .memory()
+            .admit(groupId, MemoryBudget.Growth.NEW, ShareSize.ofGroup(groupId) + contentBytes)
         ? Optional.empty()
         : Optional.of(NO_MEMORY);
   }

@@ -35,7 +35,7 @@ public final class ShareTable {
     group.apply(record);
     pagesBytes += group.pagesBytes();
     long after = group.sizeBytes();
-    memory.add(after - before);
+    memory.add(record.groupId(), after - before);
     if (after == 0) {
       groups.remove(record.groupId());
     }

@@ -114,7 +114,7 @@ public final class StreamsHeartbeats {
         StreamsSize.ofMember(group.id(), request.memberId(), details)
             - known.map(it -> StreamsSize.ofMember(group.id(), it.id(), it.details())).orElse(0L);
     growth += known.isEmpty() ? StreamsSize.ofNextAssignment(group, layout, group.size() + 1L) : 0;
-    return context.memory().admit(context.memory().stepOf(group.sizeBytes()), growth);
+    return context.memory().admit(group.id(), context.memory().stepOf(group.sizeBytes()), growth);
   }
 
   /** Returns the sender, or the static member that it replaces. */

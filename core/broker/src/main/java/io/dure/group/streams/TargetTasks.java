@@ -141,6 +141,8 @@ public final class TargetTasks {
   private boolean hasMemoryFor(long tasks, int subtopologies) {
     long added = Math.max(tasks - group.targetTasks(), 0);
     long growth = StreamsSize.ofTasks(Math.min(added, 2L * subtopologies * group.size()), added);
-    return context.memory().admit(context.memory().stepOf(group.sizeBytes() + growth), growth);
+    return context
+        .memory()
+        .admit(group.id(), context.memory().stepOf(group.sizeBytes() + growth), growth);
   }
 }
