@@ -260,6 +260,10 @@ final class Clients {
         / (double) (1 << 20);
   }
 
+  boolean isInSync(String topic) throws ExecutionException, InterruptedException {
+    return partitions(topic).stream().allMatch(it -> it.isr().size() == it.replicas().size());
+  }
+
   int replicationFactor(String topic) throws ExecutionException, InterruptedException {
     return partitions(topic).getFirst().replicas().size();
   }

@@ -12,8 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The brokers of one system, run as child processes on free loopback ports in a temporary
@@ -54,6 +56,7 @@ final class Cluster implements AutoCloseable {
   private final List<String> kafkaFlags = new ArrayList<>(KAFKA_FLAGS);
   private final List<String> kafkaSettings = new ArrayList<>();
   private final List<String> environment = new ArrayList<>(List.of("env"));
+  private IntFunction<List<String>> wrappers = _ -> List.of();
 
   Cluster(System system, int nodes, Path parent, boolean flushEach, Optional<Tls> tls)
       throws IOException {
@@ -83,6 +86,15 @@ final class Cluster implements AutoCloseable {
   Cluster withEnvironment(List<String> variables) {
     environment.addAll(variables);
     return this;
+  }
+
+  /** Sets the words that precede the command of each node. */
+  void withWrappers(IntFunction<List<String>> byNode) {
+    wrappers = byNode;
+  }
+
+  private List<String> wrapper(int node) {
+    return Stream.concat(wrappers.apply(node).stream(), environment.stream()).toList();
   }
 
   /**
@@ -229,7 +241,7 @@ final class Cluster implements AutoCloseable {
   }
 
   private ProcessBuilder kafkaCommand(int node, Path log) {
-    var command = new ArrayList<>(environment);
+    var command = new ArrayList<>(wrapper(node));
     command.add(java());
     command.addAll(kafkaFlags);
     Path config = directory.resolve("kafka-" + node + ".properties");
@@ -251,7 +263,7 @@ final class Cluster implements AutoCloseable {
         .withSettings(tls.map(Tls::brokerSettings).orElse(Map.of()))
         .withArguments(List.of("--console", console))
         .withArguments(options)
-        .withWrapper(environment);
+        .withWrapper(wrapper(node));
   }
 
   private String kafkaConfig(int node) {

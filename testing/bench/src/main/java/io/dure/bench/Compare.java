@@ -14,6 +14,7 @@ import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
@@ -63,6 +64,7 @@ final class Compare implements Callable<Integer> {
           "Workloads to run (default: ${DEFAULT-VALUE}). Also available: readers, which runs a producer with consumer groups; compressed, which"
               + " produces with each codec; queue, keyed and idle-queues, which measure share groups; backlog, which measures producers during a large read;"
               + " transactions and commits, which commit an offset for each record;"
+              + " keys, which writes distinct keys to up to 5,000 partitions; catch-up, which restarts a broker meanwhile;"
               + " streams, which moves the tasks of a streams group;"
               + " first-writes, which creates 10,000 partitions and writes to each;"
               + " loops, which compares Dure's event loops;"
@@ -183,6 +185,8 @@ final class Compare implements Callable<Integer> {
               + " down.")
   Optional<Path> flameGraphs = Optional.empty();
 
+  @Mixin VolumeOptions volume = new VolumeOptions();
+
   private Optional<Profiler> profiler = Optional.empty();
 
   /** The machine's rates, measured again for each cluster size. */
@@ -214,7 +218,7 @@ final class Compare implements Callable<Integer> {
       what = List.of("encoded", "produce", "latency");
       only = WRITE_PATH_ROWS;
     }
-    Files.createDirectories(dir);
+    dir = volume.directoryIn(Files.createDirectories(dir));
     if (flameGraphs.isPresent()) {
       profiler = Optional.of(new Profiler(flameGraphs.get()));
     }
@@ -275,6 +279,7 @@ final class Compare implements Callable<Integer> {
     if (flushDelayMs > 0) {
       cluster.withFlushDelay(flushDelayMs);
     }
+    cluster.withWrappers(volume::wrapper);
     heap.ifPresent(cluster::withHeap);
     loops.ifPresent(number -> cluster.with("-c", "num.network.threads=" + number));
     Runtime.getRuntime().addShutdownHook(new Thread(() -> close(cluster)));
@@ -305,6 +310,9 @@ final class Compare implements Callable<Integer> {
       subject.loads().consume("warm-up", 0);
       subject.cluster().clients().deleteTopic("warm-up");
       Leftovers.sync();
+    }
+    if (volume.kind.isPresent()) {
+      measureFloor(subjects.getFirst());
     }
     for (Row row : wantedRows()) {
       if (row.name().equals(Rows.ENCODED_PRODUCE)) {
@@ -357,6 +365,9 @@ final class Compare implements Callable<Integer> {
         record(subject, row.name(), warmTurn(subject, row, profiled, mayRepeat));
       }
     }
+    for (Subject subject : subjects) {
+      row.last().run(subject);
+    }
   }
 
   private Figures warmTurn(Subject subject, Row row, boolean profiled, BooleanSupplier mayRepeat)
@@ -373,7 +384,7 @@ final class Compare implements Callable<Integer> {
 
   /** Runs one turn, then waits for deletions and writeback, which would affect the next turn. */
   private Figures turn(Subject subject, Row row, boolean profiled) throws Exception {
-    if (List.of("produce", "readers").contains(row.what()) && !brief) {
+    if (List.of("produce", "keys", "readers").contains(row.what()) && !brief) {
       FreeMemory.prefault();
     }
     Figures figures = profiled ? profile(subject, row) : row.load().run(subject);

@@ -2,14 +2,21 @@ package io.dure.bench;
 
 import java.util.List;
 
-/** A measurement. {@code before} runs once for each system, {@code after} after every turn. */
-record Row(String what, String name, Step before, Load load, Step after) {
+/**
+ * A measurement. {@code before} and {@code last} run once for each system, and {@code after} after
+ * every turn.
+ */
+record Row(String what, String name, Step before, Load load, Step after, Step last) {
   interface Step {
     void run(Subject subject) throws Exception;
   }
 
   interface Load {
     Figures run(Subject subject) throws Exception;
+  }
+
+  Row(String what, String name, Step before, Load load, Step after) {
+    this(what, name, before, load, after, _ -> {});
   }
 
   Row(String what, String name, Load load) {
@@ -24,6 +31,7 @@ record Row(String what, String name, Step before, Load load, Step after) {
             "small",
             "latency",
             "produce",
+            "keys",
             "consume",
             "readers",
             "transactions",

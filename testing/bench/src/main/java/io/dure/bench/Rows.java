@@ -5,6 +5,7 @@ import io.dure.bench.ProduceFrames.Shape;
 import io.dure.bench.Row.Load;
 import io.dure.bench.Row.Step;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -75,6 +76,7 @@ record Rows(
     produce(rows, "small", 100, "100 B, acks=all", Main.ACKS_ALL);
     produce(rows, "small-big", 100, "100 B, acks=all, 128 KiB batches", LARGE_BATCHES);
     produce(rows, "lz4", 1_024, "1 KB, acks=all, lz4", LZ4);
+    keys(rows);
     consume(rows, 1_024, "1 KB");
     consume(rows, 100, "100 B");
     readers(rows);
@@ -177,7 +179,22 @@ record Rows(
     return List.of(
         failover("leader killed", FailureType.KILLED, false),
         failover("leader killed that is the controller", FailureType.KILLED, true),
-        failover("leader frozen", FailureType.FROZEN, false));
+        failover("leader frozen", FailureType.FROZEN, false),
+        catchUp(new KeyedLoads.Shape(100, 1, 0, 1)),
+        catchUp(new KeyedLoads.Shape(1_000, 1, 0, 1)));
+  }
+
+  private Row catchUp(KeyedLoads.Shape shape) {
+    return new Row(
+        "catch-up",
+        "restart under " + shape.name(),
+        _ -> {},
+        each -> {
+          try (KeyedLoads loads = each.keyed(shape)) {
+            return loads.measureCatchUp(each.cluster(), seconds);
+          }
+        },
+        each -> new ManyPartitions(each.cluster()).delete(shape.topic()));
   }
 
   private Row failover(String name, FailureType how, boolean isController) {
@@ -207,6 +224,35 @@ record Rows(
             CommitLoads.COMMITS_PER_SECOND + " asynchronous offset commits/s",
             _ -> {},
             each -> loads.apply(each).asynchronousCommits(),
+            delete));
+  }
+
+  private void keys(List<Row> rows) {
+    for (int partitions : new int[] {6, 100, 1_000, 5_000}) {
+      keys(rows, new KeyedLoads.Shape(partitions, 1, 0, 1));
+      keys(rows, new KeyedLoads.Shape(partitions, 20, 0, 1));
+      keys(rows, new KeyedLoads.Shape(partitions, 20, 4_000, 1));
+      keys(rows, new KeyedLoads.Shape(partitions, 20, 4_000, 1_000));
+    }
+  }
+
+  /** The turns share a topic, because thousands of new partitions take longer than a turn. */
+  private void keys(List<Row> rows, KeyedLoads.Shape shape) {
+    Map<String, KeyedLoads> loads = new HashMap<>();
+    Function<Subject, KeyedLoads> of =
+        each -> loads.computeIfAbsent(each.name(), _ -> each.keyed(shape));
+    Step delete =
+        each -> {
+          of.apply(each).close();
+          new ManyPartitions(each.cluster()).delete(shape.topic());
+        };
+    rows.add(
+        new Row(
+            "keys",
+            shape.name(),
+            _ -> {},
+            each -> of.apply(each).measure(seconds),
+            _ -> {},
             delete));
   }
 

@@ -11,6 +11,10 @@ record Subject(String name, Cluster cluster) {
     return new EncodedLoads(cluster.clients(), cluster.pids());
   }
 
+  KeyedLoads keyed(KeyedLoads.Shape shape) {
+    return new KeyedLoads(cluster.clients(), cluster.pids(), cluster.directory(), shape);
+  }
+
   int replicas() {
     return Math.min(3, cluster.nodes());
   }
