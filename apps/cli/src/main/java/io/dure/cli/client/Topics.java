@@ -10,15 +10,19 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Looks up the topics and partitions that are named on the command line. */
 public final class Topics {
+  private static final int RETRY_BACKOFF_MS = 100;
+
   /** The error message for missing topics, with a placeholder for their names. */
   public static final String NO_SUCH_TOPIC =
       "no such topic: %s; " + DURE + " topic list shows all topics";
@@ -76,5 +80,31 @@ public final class Topics {
         .filter(index -> indexes.isEmpty() || indexes.contains(index))
         .mapToObj(index -> new TopicPartition(topic.name(), index))
         .toList();
+  }
+
+  /** A request about a topic. */
+  @FunctionalInterface
+  public interface Query<T> {
+    T run() throws ExecutionException, InterruptedException;
+  }
+
+  /**
+   * Repeats a query, because Apache Kafka confirms a creation before its brokers have learned of
+   * the topic.
+   */
+  public static <T> T afterCreation(int timeoutMs, Query<T> query)
+      throws ExecutionException, InterruptedException {
+    long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+    while (true) {
+      try {
+        return query.run();
+      } catch (ExecutionException failure) {
+        if (!(failure.getCause() instanceof RetriableException)
+            || System.nanoTime() - deadlineNs >= 0) {
+          throw failure;
+        }
+      }
+      Thread.sleep(RETRY_BACKOFF_MS);
+    }
   }
 }

@@ -12,7 +12,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -33,7 +32,6 @@ final class PerfTopic {
 
   private static final Map<String, String> DURE_SETTINGS =
       Map.of("restore.window.ms", "0", "backup.enable", "false");
-  private static final int RETRY_BACKOFF_MS = 100;
 
   private final Admin admin;
   private final String name = PREFIX + UUID.randomUUID().toString().substring(0, 13);
@@ -95,24 +93,17 @@ final class PerfTopic {
 
   /** Waits until every leader serves its partition, and returns the replication factor. */
   int awaitLeaders(int timeoutMs) throws ExecutionException, InterruptedException {
-    long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-    while (true) {
-      try {
-        TopicDescription topic =
-            Objects.requireNonNull(
-                admin.describeTopics(List.of(name)).allTopicNames().get().get(name));
-        Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
-        Topics.partitions(topic, List.of()).forEach(it -> ends.put(it, OffsetSpec.latest()));
-        admin.listOffsets(ends).all().get();
-        return topic.partitions().getFirst().replicas().size();
-      } catch (ExecutionException failure) {
-        if (!(failure.getCause() instanceof RetriableException)
-            || System.nanoTime() - deadlineNs >= 0) {
-          throw failure;
-        }
-      }
-      Thread.sleep(RETRY_BACKOFF_MS);
-    }
+    return Topics.afterCreation(
+        timeoutMs,
+        () -> {
+          TopicDescription topic =
+              Objects.requireNonNull(
+                  admin.describeTopics(List.of(name)).allTopicNames().get().get(name));
+          Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
+          Topics.partitions(topic, List.of()).forEach(it -> ends.put(it, OffsetSpec.latest()));
+          admin.listOffsets(ends).all().get();
+          return topic.partitions().getFirst().replicas().size();
+        });
   }
 
   /** Deletes the topic, once. Returns false, after an error message, if it may remain. */

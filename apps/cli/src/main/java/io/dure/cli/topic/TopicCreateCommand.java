@@ -29,7 +29,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,7 +40,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.TopicExistsException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -50,7 +48,6 @@ import picocli.CommandLine.Parameters;
 /** {@code dure topic create}: creates topics, and reports the result for each. */
 @Command(name = "create", mixinStandardHelpOptions = true, description = "Create topics.")
 final class TopicCreateCommand implements Callable<Integer>, RequiredAccess.Known {
-  private static final int RETRY_BACKOFF_MS = 50;
 
   @Mixin ClusterOptions cluster = new ClusterOptions();
 
@@ -196,21 +193,10 @@ final class TopicCreateCommand implements Callable<Integer>, RequiredAccess.Know
         .formatted(name, consequence);
   }
 
-  /** Apache Kafka confirms a creation before its brokers have learned of the topic. */
   private List<ClusterView.Partition> awaitPartitions(Admin admin, String name)
       throws ExecutionException, InterruptedException {
-    long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(cluster.timeoutMs);
-    while (true) {
-      try {
-        return ClusterView.partitions(admin, List.of(name));
-      } catch (ExecutionException failure) {
-        if (!(failure.getCause() instanceof UnknownTopicOrPartitionException)
-            || System.nanoTime() - deadlineNs >= 0) {
-          throw failure;
-        }
-      }
-      Thread.sleep(RETRY_BACKOFF_MS);
-    }
+    return Topics.afterCreation(
+        cluster.timeoutMs, () -> ClusterView.partitions(admin, List.of(name)));
   }
 
   private String describe(String name, ExecutionException failure) {
