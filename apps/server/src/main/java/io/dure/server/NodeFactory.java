@@ -57,6 +57,7 @@ final class NodeFactory {
         memory.of(Budget.REQUESTS).limitBytes(),
         config.get(NetworkKeys.CONNECTIONS_MAX_IDLE_MS),
         connectionLimit.limitFor(config.get(NetworkKeys.MAX_CONNECTIONS)),
-        config.get(NetworkKeys.PEER_QUEUE_BYTES));
+        config.get(NetworkKeys.PEER_QUEUE_BYTES),
+        config.get(NetworkKeys.RECEIVE_BUFFER_BYTES));
   }
 }

@@ -8,6 +8,7 @@ import io.dure.wire.RequestFrame;
 import io.dure.wire.RequestSink;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.util.Optional;
@@ -56,6 +57,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
   /** Whether the last read happened while the client was throttled. */
   private boolean readInPause;
 
+  private boolean isReceiveBufferFixed;
   private boolean closed;
 
   /** Takes ownership of an accepted socket. Called on the event loop. */
@@ -162,6 +164,16 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
       peer.get().onData(lastTrafficMs);
     }
     frames.parse(in.flip());
+    if (!closed
+        && !isReceiveBufferFixed
+        && requests.writesToManyPartitions()
+        && inbound.settings().receiveBufferBytes() > 0) {
+      // The kernel would otherwise accept all the requests that should wait in the producer.
+      isReceiveBufferFixed = true;
+      transport
+          .socketChannel()
+          .setOption(StandardSocketOptions.SO_RCVBUF, inbound.settings().receiveBufferBytes());
+    }
   }
 
   @Override

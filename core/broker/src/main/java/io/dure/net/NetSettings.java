@@ -12,9 +12,16 @@ package io.dure.net;
  *     immediately ({@code max.connections})
  * @param peerQueueBytes the maximum size of the messages queued for a peer; additional messages are
  *     dropped
+ * @param receiveBufferBytes the socket buffer of a connection with too many {@link
+ *     PartitionsInFlight}; unchanged unless positive
  */
 public record NetSettings(
-    int maxFrameBytes, long requestBytes, long idleMs, int maxConnections, long peerQueueBytes) {
+    int maxFrameBytes,
+    long requestBytes,
+    long idleMs,
+    int maxConnections,
+    long peerQueueBytes,
+    int receiveBufferBytes) {
   /** The maximum number of requests per connection that are in flight or have unsent responses. */
   static final int IN_FLIGHT = 100;
 
@@ -74,6 +81,12 @@ public record NetSettings(
    * contain.
    */
   static final int PEER_FRAME_BYTES = 110 << 20;
+
+  /** Leaves the socket buffers to the operating system. */
+  public NetSettings(
+      int maxFrameBytes, long requestBytes, long idleMs, int maxConnections, long peerQueueBytes) {
+    this(maxFrameBytes, requestBytes, idleMs, maxConnections, peerQueueBytes, -1);
+  }
 
   public static NetSettings defaults() {
     return new NetSettings(100 << 20, 256L << 20, 600_000, 10_000, 32L << 20);

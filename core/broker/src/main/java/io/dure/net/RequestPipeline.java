@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
@@ -30,6 +31,7 @@ final class RequestPipeline {
 
   private final ArrayDeque<ResponseSlot> inFlight = new ArrayDeque<>();
   private long inFlightBytes;
+  private final PartitionsInFlight partitions = new PartitionsInFlight();
   private final ConnectionPause pause;
   private final ConnectionEvents connectionEvents;
 
@@ -80,6 +82,11 @@ final class RequestPipeline {
     return isEmpty() && idleMs > connectionEvents.allowedIdleMs();
   }
 
+  /** See {@link PartitionsInFlight}. */
+  boolean writesToManyPartitions() {
+    return partitions.isFull();
+  }
+
   /** Returns whether the client is throttled; see {@link ConnectionEvents#pause}. */
   boolean isPaused() {
     return pause.isActive();
@@ -92,6 +99,7 @@ final class RequestPipeline {
   boolean isFull() {
     return inFlight.size() + responses.frames() >= NetSettings.IN_FLIGHT
         || connectionEvents.isBacklogged()
+        || partitions.isFull()
         || inFlightBytes >= NetSettings.IN_FLIGHT_BYTES
         || responses.heapBytes() >= NetSettings.UNSENT_BYTES;
   }
@@ -140,6 +148,8 @@ final class RequestPipeline {
             decodedBytes(request));
     if (request.body() instanceof ApiVersionsRequestData apiVersions) {
       software = ClientSoftware.of(apiVersions).orElse(software);
+    } else if (request.body() instanceof ProduceRequestData produce && software.isJava()) {
+      partitions.add(slot, produce);
     }
     sink.dispatch(
         new Request(
@@ -200,6 +210,7 @@ final class RequestPipeline {
     while (!inFlight.isEmpty() && inFlight.peek().isDone()) {
       ResponseSlot done = inFlight.remove();
       inFlightBytes -= done.frameBytes();
+      partitions.remove(done);
       sockets.traffic().onCompleted(done.apiKey(), nowNs - done.startNs());
       switch (done.outcome()) {
         case ResponseSlot.Outcome.Frame(ResponseFrame frame) -> responses.add(frame);

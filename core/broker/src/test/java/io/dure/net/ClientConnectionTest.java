@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -94,6 +95,37 @@ class ClientConnectionTest {
       for (int i = 0; i < 20; i++) {
         assertThat(client.receive().getInt()).isEqualTo(i);
       }
+    }
+  }
+
+  @Test
+  void javaProducerWaitsOnlyWhileItsRequestsCoverManyPartitions() throws Exception {
+    try (var client = new RawClient(server.port())) {
+      client.send(
+          ApiKeys.API_VERSIONS,
+          3,
+          0,
+          new ApiVersionsRequestData()
+              .setClientSoftwareName("apache-kafka-java")
+              .setClientSoftwareVersion("4"));
+      client.receive();
+      for (int first : List.of(0, 0, 0, 100, 200)) {
+        var topic = new ProduceRequestData.TopicProduceData().setName("t");
+        IntStream.range(first, first + 100)
+            .forEach(i ->
+                topic
+                    .partitionData()
+                    .add(new ProduceRequestData.PartitionProduceData().setIndex(i)));
+        var request = new ProduceRequestData().setAcks((short) -1);
+        request.topicData().add(topic);
+        client.send(ApiKeys.PRODUCE, 9, first, request);
+      }
+      await().during(Duration.ofMillis(100)).until(() -> handlers.waiting.size() == 4);
+
+      for (int i = 0; i < 3; i++) {
+        handlers.waiting.remove().responder().respond(new ProduceResponseData());
+      }
+      await().until(() -> handlers.waiting.size() == 2);
     }
   }
 

@@ -33,6 +33,12 @@ public final class NetworkKeys {
       KEYS.node("socket.request.max.bytes", int32(1_024, 100 << 20).in("bytes"), 100 << 20)
           .text("The maximum request size. A larger request closes the connection.");
 
+  public static final Setting<Integer> RECEIVE_BUFFER_BYTES =
+      KEYS.node("socket.receive.buffer.bytes", int32(-1, Integer.MAX_VALUE).in("bytes"), 100 << 10)
+          .text(
+              "The receive buffer for Java producers that write to more than 128 partitions of the"
+                  + " broker at once. Set -1 if they are far away. The system sizes all other buffers.");
+
   public static final Setting<Long> QUEUED_REQUEST_BYTES =
       KEYS.node("queued.max.request.bytes", int64(1L << 20, 1L << 40).in("bytes").orNone(-1L), -1)
           .text(

@@ -87,6 +87,7 @@ class ConfigurationPageTest {
         NetworkKeys.MAX_CONNECTIONS_PER_IP,
         NetworkKeys.MAX_CONNECTIONS_OVERRIDES,
         NetworkKeys.CONNECTION_RATE,
+        NetworkKeys.RECEIVE_BUFFER_BYTES,
         NetworkKeys.QUOTA_SAMPLES,
         NetworkKeys.QUOTA_SAMPLE_SECONDS);
     exempt.addAll(StreamsKeys.BROKER_KEYS.settings()); // all are Kafka's

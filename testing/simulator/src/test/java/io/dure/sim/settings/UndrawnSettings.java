@@ -33,6 +33,7 @@ final class UndrawnSettings {
           keys(
               "The simulator has no sockets",
               "socket.request.max.bytes",
+              "socket.receive.buffer.bytes",
               "queued.max.request.bytes",
               "connections.max.idle.ms",
               "max.connection*",
