@@ -6,6 +6,8 @@ import io.dure.text.ErrorText;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
@@ -71,6 +73,11 @@ public final class EventLoop implements Loop, AutoCloseable {
   /** Bounded by the accepted requests, like the tasks that loops post to each other. */
   private final ArrayDeque<Runnable> pacedTasks = new ArrayDeque<>();
 
+  /**
+   * The sleeping loops to which this one has posted. They get the batches of a request together.
+   */
+  private final SequencedSet<EventLoop> toWake = new LinkedHashSet<>();
+
   private boolean hasPacedSlice;
   private long pacedUntilMs;
 
@@ -118,12 +125,20 @@ public final class EventLoop implements Loop, AutoCloseable {
       }
       mailbox.add(task);
       wake = asleep;
-      asleep = false;
+      asleep &= isLoopThread();
     } finally {
       lock.unlock();
     }
-    if (wake) {
+    if (wake && Thread.currentThread() instanceof LoopThread caller) {
+      caller.loop.toWake.add(this);
+    } else if (wake) {
       io.wakeup();
+    }
+  }
+
+  private void wakeOthers() {
+    while (!toWake.isEmpty()) {
+      toWake.removeFirst().io.wakeup();
     }
   }
 
@@ -209,9 +224,11 @@ public final class EventLoop implements Loop, AutoCloseable {
 
   private boolean turn() {
     io.flush();
+    wakeOthers();
     hasPacedSlice = false;
     boolean isIdle = ownTasks.isEmpty() && turnEndTasks.isEmpty() && pacedTasks.isEmpty();
     io.poll(isIdle ? preparePoll() : 0);
+    wakeOthers();
     lock.lock();
     try {
       asleep = false;

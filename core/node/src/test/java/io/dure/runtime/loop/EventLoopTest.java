@@ -7,6 +7,7 @@ import io.dure.base.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -217,5 +218,30 @@ class EventLoopTest {
       assertThat(done.await(1, TimeUnit.MINUTES)).isTrue();
     }
     assertThat(order).containsExactly("a0", "b0", "write0", "c1", "d1", "e2");
+  }
+
+  @Test
+  void anotherLoopIsWokenOnceAfterAllTasksArePosted() throws InterruptedException {
+    var otherIo = new IdleIoSource();
+    var done = new CountDownLatch(100);
+    var wokenWhilePosting = new CompletableFuture<Integer>();
+    try (var other =
+        new EventLoop("other", otherIo, new SystemClock(), (reason, _) -> fatal.add(reason))) {
+      other.start();
+      while (!otherIo.wakeUps.hasQueuedThreads()) {
+        Thread.onSpinWait();
+      }
+      loop.execute(() -> {
+        for (int i = 0; i < 100; i++) {
+          other.execute(done::countDown);
+        }
+        wokenWhilePosting.complete(otherIo.woken.get());
+      });
+      loop.start();
+
+      assertThat(done.await(10, TimeUnit.SECONDS)).isTrue();
+      assertThat(wokenWhilePosting.join()).isZero();
+      assertThat(otherIo.woken).hasValue(1);
+    }
   }
 }
