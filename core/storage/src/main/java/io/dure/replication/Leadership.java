@@ -212,11 +212,8 @@ public final class Leadership {
         : follower(node).filter(other -> other.inSync(nowMs, settings.inSyncLagMs())).isPresent();
   }
 
-  /**
-   * Returns whether all members are in sync, are reported as such, and have nothing left to receive
-   * or acknowledge.
-   */
-  boolean isIdle(long logEnd, long highWatermark) {
+  /** Returns whether all members are in sync, are reported as such, and were sent all records. */
+  boolean isStreaming(long logEnd) {
     if (!opened || !selfReported || inSyncDueMs >= 0) {
       return false;
     }
@@ -225,13 +222,21 @@ public final class Leadership {
           follower.begun()
               && follower.joined()
               && follower.reportedInSync()
-              && follower.nothingInFlight()
-              && follower.nextOffset() == logEnd
-              && follower.hasHighWatermark(highWatermark);
+              && follower.nextOffset() == logEnd;
       if (!done) {
         return false;
       }
     }
     return true;
+  }
+
+  /** Like {@link #isStreaming}, but the members also have nothing left to acknowledge. */
+  boolean isIdle(long logEnd, long highWatermark) {
+    for (FollowerProgress follower : followers) {
+      if (!follower.nothingInFlight() || !follower.hasHighWatermark(highWatermark)) {
+        return false;
+      }
+    }
+    return isStreaming(logEnd);
   }
 }

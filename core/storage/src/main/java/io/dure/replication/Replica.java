@@ -302,6 +302,16 @@ public final class Replica {
   }
 
   /**
+   * Returns whether appends and messages alone drive this replica, so that ticks only detect
+   * failures.
+   */
+  public boolean isStreaming() {
+    return role instanceof Role.Leading(Leadership leadership)
+        ? leadership.isStreaming(context.history().end())
+        : role instanceof Role.Copying;
+  }
+
+  /**
    * Returns whether this leader delays records so that they share a message. The first event after
    * {@link #PACING_MS} that is an append or a tick sends them.
    */

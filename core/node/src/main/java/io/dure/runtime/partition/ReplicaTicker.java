@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * Ticks the replicas of one event loop: busy replicas on every loop tick, and idle replicas about
- * once a second. Settled replicas are ticked less often while all brokers are reachable, because
- * nothing else can affect them without an event. Accessed only from that loop.
+ * Ticks the replicas of one event loop: replicas that wait for a retry on every loop tick, a share
+ * of those that are streaming records, and idle replicas about once a second. Settled replicas are
+ * ticked less often while all brokers are reachable, because nothing else can affect them without
+ * an event. Accessed only from that loop.
  */
 final class ReplicaTicker {
   /** The number of loop ticks between two ticks of an idle replica. */
@@ -23,6 +25,11 @@ final class ReplicaTicker {
    * created or a broker fails.
    */
   private static final int BUSY_PER_TICK = 500;
+
+  /** The number of loop ticks in which all streaming replicas are ticked, unless they are few. */
+  private static final int STREAMING_TICKS = 10;
+
+  private static final int MIN_STREAMING_PER_TICK = 32;
 
   /**
    * The maximum number of replicas that release their resources per tick. Each writes a few files,
@@ -38,7 +45,11 @@ final class ReplicaTicker {
 
   private final Supplier<Collection<ReplicaHost>> hosts;
   private final BooleanSupplier allReachable;
-  private final Set<ReplicaHost> busy = new LinkedHashSet<>();
+
+  // A busy replica is in one of these sets.
+  private final Set<ReplicaHost> waiting = new LinkedHashSet<>();
+  private final Set<ReplicaHost> streaming = new LinkedHashSet<>();
+
   private List<ReplicaHost> round = List.of();
   private int roundAt;
   private long stableFromMs;
@@ -55,35 +66,42 @@ final class ReplicaTicker {
 
   /** Marks a replica as busy, so that it is ticked at the full rate for a while. */
   void addBusy(ReplicaHost host) {
-    busy.add(host);
+    streaming.remove(host);
+    waiting.add(host);
   }
 
   void remove(ReplicaHost host) {
-    busy.remove(host);
+    waiting.remove(host);
+    streaming.remove(host);
   }
 
   void clear() {
-    busy.clear();
+    waiting.clear();
+    streaming.clear();
   }
 
   void onTick(long nowMs) {
-    tickSomeBusy(nowMs);
+    int share =
+        Math.clamp(
+            Math.ceilDiv(streaming.size(), STREAMING_TICKS), MIN_STREAMING_PER_TICK, BUSY_PER_TICK);
+    tickBusy(BUSY_PER_TICK, share, nowMs);
     tickSomeIdle(nowMs);
   }
 
   /** Ticks all busy replicas now. */
   void tickAllBusy(long nowMs) {
-    for (ReplicaHost host : List.copyOf(busy)) {
-      new ReplicaUpkeep(host).onTick(nowMs);
-    }
+    tickBusy(waiting.size(), streaming.size(), nowMs);
   }
 
-  /** Ticks a limited number of busy replicas and moves them to the end of the set for fairness. */
-  private void tickSomeBusy(long nowMs) {
-    for (ReplicaHost host : busy.stream().limit(BUSY_PER_TICK).toList()) {
+  /** Ticks the first replicas of each set, and moves them to the end for fairness. */
+  private void tickBusy(int ofWaiting, int ofStreaming, long nowMs) {
+    for (ReplicaHost host :
+        Stream.concat(waiting.stream().limit(ofWaiting), streaming.stream().limit(ofStreaming))
+            .toList()) {
       new ReplicaUpkeep(host).onTick(nowMs);
-      if (busy.remove(host) && new ReplicaUpkeep(host).isBusy(nowMs)) {
-        busy.add(host);
+      if ((streaming.remove(host) || waiting.remove(host))
+          && new ReplicaUpkeep(host).isBusy(nowMs)) {
+        (host.activity().isStreaming() ? streaming : waiting).add(host);
       }
     }
   }
@@ -106,7 +124,7 @@ final class ReplicaTicker {
     for (; roundAt < until; roundAt++) {
       ReplicaHost host = round.get(roundAt);
       boolean due = !stable || new ReplicaUpkeep(host).isTickDue(nowMs);
-      if (due && !busy.contains(host) && !host.isClosed()) {
+      if (due && !streaming.contains(host) && !waiting.contains(host) && !host.isClosed()) {
         new ReplicaUpkeep(host).onTick(nowMs);
       }
       if (releasesLeft > 0 && new ReplicaUpkeep(host).releaseIdleResources(nowMs)) {

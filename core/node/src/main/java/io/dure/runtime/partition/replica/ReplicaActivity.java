@@ -19,6 +19,7 @@ public final class ReplicaActivity {
 
   private long busyUntilMs;
   private boolean settled;
+  private boolean streaming;
   private boolean resourcesReleased;
   private long tickedMs;
 
@@ -29,6 +30,15 @@ public final class ReplicaActivity {
     settled = false;
     resourcesReleased = false;
     return wasIdle;
+  }
+
+  /** Returns whether the replica was streaming at its last tick, and ever since. */
+  public boolean isStreaming() {
+    return streaming;
+  }
+
+  void setStreaming(boolean isStreaming) {
+    streaming = isStreaming;
   }
 
   boolean hadRecentEvent(long nowMs) {

@@ -32,7 +32,7 @@ import java.util.function.Consumer;
 public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.Host {
   /** The component of the event loop that owns its replicas. */
   public interface Owner {
-    /** Called when an idle replica receives an event. */
+    /** Called when an idle replica receives an event, or a replica stops streaming. */
     void onBusy(ReplicaHost host);
 
     void onLeads(ReplicaHost host);
@@ -342,6 +342,10 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
       owner.onBusy(this);
     }
     step(event);
+    if (activity.isStreaming() && !replica.isStreaming()) {
+      activity.setStreaming(false);
+      owner.onBusy(this);
+    }
   }
 
   /** Like {@link #on}, for an event that does not make the replica busy. */

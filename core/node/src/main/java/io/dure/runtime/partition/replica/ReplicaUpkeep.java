@@ -28,7 +28,7 @@ public record ReplicaUpkeep(ReplicaHost host) {
   }
 
   /**
-   * Called about every 50 ms while the host is busy, about every second while it is idle, and less
+   * Called every 50 to 500 ms while the host is busy, about every second while it is idle, and less
    * often after it has been idle for several seconds.
    */
   public void onTick(long nowMs) {
@@ -57,6 +57,7 @@ public record ReplicaUpkeep(ReplicaHost host) {
     }
     host.work().stuckLeader().onTick(nowMs);
     host.work().effects().resendReportIfDue(nowMs);
+    host.activity().setStreaming(host.replica().isStreaming() && !host.start().isWaiting());
     if (!busy) {
       host.releaseWorkIfDone();
     }
