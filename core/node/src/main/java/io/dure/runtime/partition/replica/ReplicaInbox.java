@@ -145,7 +145,7 @@ public final class ReplicaInbox {
    */
   private boolean setAsideIfCommittedRecordsLost(ReplicaMessage message) {
     Optional<String> violation =
-        host.isLearner()
+        !(message instanceof ReplicaMessage.Begin) || host.isLearner()
             ? Optional.empty()
             : CommittedRecordsGuard.violation(
                 message, host.replica(), host.durability().storedEnd());
