@@ -1,6 +1,6 @@
 package io.dure.log.producer;
 
-import java.util.ArrayDeque;
+import java.util.List;
 import java.util.OptionalLong;
 
 /**
@@ -41,7 +41,7 @@ final class Producer {
    */
   int contiguousSequences;
 
-  final ArrayDeque<Batch> batches = new ArrayDeque<>(KEPT_BATCHES);
+  final List<Batch> batches = new KeptBatches();
 
   Producer(short epoch) {
     this.epoch = epoch;
