@@ -13,6 +13,11 @@ public record DirectSettings(
     long cacheBytes, int chunkBytes, int preallocatedBytes, DirectLimits limits) {
   /** Returns the default settings with the given cache size. */
   public static DirectSettings of(long cacheBytes) {
-    return new DirectSettings(cacheBytes, 256 << 10, 16 << 20, new DirectLimits(128, 32 << 10));
+    return new DirectSettings(cacheBytes, 256 << 10, 16 << 20, new DirectLimits(64, 24 << 10));
+  }
+
+  /** Returns the size of the writes in which journaled appends reach the page cache. */
+  public int gatheredBytes() {
+    return Math.max(512, chunkBytes / 8);
   }
 }

@@ -122,6 +122,11 @@ final class CachedTail implements DirectTail {
     }
   }
 
+  @Override
+  public boolean bypassesPageCache() {
+    return true;
+  }
+
   private void appendTo(Chunk chunk, ByteBuffer bytes) {
     chunk.append(bytes);
     end = chunk.end();

@@ -31,12 +31,15 @@ public final class TailCache {
   /** The cache accepts one log for this many chunks. */
   private static final int CHUNKS_PER_LOG = 4;
 
+  private static final long MAX_GATHERED_BYTES = 128L << 20;
+
   private final Disk disk;
   private final DirectSettings settings;
   private final int chunks;
   private final ChunkPool pool;
   private final FlushQueue background;
   private final AsyncWrites asyncWrites;
+  private final GatherBuffers gatherBuffers;
 
   /** One block for each further log that may begin. */
   private final ArrayDeque<ByteBuffer> scratchBlocks = new ArrayDeque<>(0);
@@ -64,6 +67,16 @@ public final class TailCache {
     this.pool = pool;
     this.background = background;
     this.asyncWrites = asyncWrites;
+    this.gatherBuffers =
+        new GatherBuffers(
+            Math.min(bytes / 2, MAX_GATHERED_BYTES),
+            settings.gatheredBytes(),
+            unwrittenBytes::addAndGet);
+  }
+
+  /** Returns the means for a journaled log to gather its appends. */
+  public DirectTail.Source gathering() {
+    return gatherBuffers;
   }
 
   /** Returns whether another log may begin. The first call starts the allocation. */

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * The file of an active segment whose appends bypass the page cache. They are held in memory until
- * {@link #flush} writes them to the device, and remain there for readers.
+ * The file of an active segment whose appends are held in the memory of this process, at most until
+ * the next {@link #flush}. Reads include them.
  *
  * <p>Unlike other writes, an append does not survive a process crash until it is flushed. The next
  * process finds the file in a state that a power loss could also have produced. {@link #write},
@@ -23,11 +23,15 @@ public interface DirectTail extends TailCachedFile {
   }
 
   /**
-   * Appends a copy of {@code bytes}, which keeps its position. Does not access the disk.
+   * Appends a copy of {@code bytes}, which keeps its position. An exception leaves the tail
+   * unchanged.
    *
    * @return false if nothing was appended, because no memory is available or the tail is stopped
    */
   boolean append(long position, ByteBuffer bytes);
+
+  /** Returns whether the appends go from this memory straight to the device. */
+  boolean bypassesPageCache();
 
   /**
    * Tries to do the work of {@link #flush} without blocking a thread. Called on the event loop,

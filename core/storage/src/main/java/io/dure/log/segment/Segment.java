@@ -218,7 +218,9 @@ public final class Segment {
   public void append(ByteBuffer bytes, LogSettings settings) {
     used = true;
     if (tail.isPresent() && tail.get().append(sizeBytes, bytes)) {
-      readCheck.onDirectAppend(sizeBytes + bytes.remaining());
+      if (tail.get().bypassesPageCache()) {
+        readCheck.onDirectAppend(sizeBytes + bytes.remaining());
+      }
     } else {
       endDirect();
       long dataEnd = (long) sizeBytes + bytes.remaining();
