@@ -1,38 +1,45 @@
 package io.dure.durability;
 
 /**
- * Decides whether a log would benefit from {@link Mode.Direct}, because many bytes become durable
- * at a time. Owned by one {@link Durability}.
+ * Decides whether a log would benefit from {@link Mode.Direct}, because many of its bytes wait for
+ * the device at a time. Unlike the size of its writes, that amount does not depend on the log's
+ * mode, and grows when the device is short of bytes. Owned by one {@link Durability}.
  */
 final class DirectDemand {
   private final DirectLimits limits;
-  private long bytes;
-  private int rounds;
+  private double waitingBytes;
+  private double averageBytes;
   private boolean appendedInRound;
-  private boolean largeRounds;
+  private boolean exists;
 
   DirectDemand(DirectLimits limits) {
     this.limits = limits;
   }
 
   void onAppended(int sizeBytes) {
-    bytes += sizeBytes;
+    waitingBytes += sizeBytes;
     appendedInRound = true;
   }
 
-  /** Ends a round. The journal entries of one write complete together and count once. */
-  void onDurable() {
-    rounds += appendedInRound ? 1 : 0;
-    appendedInRound = false;
-    long needed = (long) limits.rounds() * limits.roundBytes() / (largeRounds ? 2 : 1);
-    if (rounds == limits.rounds() || bytes >= needed) {
-      largeRounds = bytes >= needed;
-      bytes = 0;
-      rounds = 0;
+  /**
+   * Ends a round. The journal entries of one write complete together and count once.
+   *
+   * @param share the part of the waiting records that has become durable
+   */
+  void onDurable(double share) {
+    if (appendedInRound) {
+      appendedInRound = false;
+      averageBytes += (waitingBytes - averageBytes) / limits.rounds();
+      exists = averageBytes >= (exists ? limits.waitingBytes() / 2.0 : limits.waitingBytes());
     }
+    waitingBytes *= 1 - share;
   }
 
   boolean exists() {
-    return largeRounds;
+    return exists;
+  }
+
+  double averageBytes() {
+    return averageBytes;
   }
 }

@@ -131,6 +131,11 @@ public final class Durability {
     return demand.isPresent() && demand.get().exists();
   }
 
+  /** Returns how many of the log's bytes usually wait for the device at a time. */
+  public double waitingBytes() {
+    return demand.isPresent() ? demand.get().averageBytes() : 0;
+  }
+
   /** Returns whether everything is flushed. */
   public boolean isIdle() {
     return schedule.isIdle();
@@ -269,7 +274,6 @@ public final class Durability {
   }
 
   private void onJournalWritten(DurabilityEvent.JournalWritten entry) {
-    demand.ifPresent(DirectDemand::onDurable);
     if (entry.generation() != generation || backlog.isEmpty()) {
       if (mode instanceof Mode.Flush
           || mode instanceof Mode.Direct
@@ -287,15 +291,21 @@ public final class Durability {
       expediteFlush();
       return;
     }
-    boolean holdsOlderFile = appends.onWritten(entry.file().getAsInt());
+    appends.onWritten(entry.file().getAsInt());
     if (entry.end() <= flushedEnd) {
       releaseJournal(
           entry.file().getAsInt()); // a flush completed first, and there may be no further flush
-    } else if (holdsOlderFile) {
-      emit(new DurabilityEffect.AdvanceQueue());
     }
-    durableEnd = Math.max(durableEnd, entry.end());
+    advanceDurableEnd(entry.end());
     emit(new DurabilityEffect.AcknowledgeEarly(generation, entry.end()));
+  }
+
+  private void advanceDurableEnd(long end) {
+    if (end > durableEnd) {
+      double share = (double) (end - durableEnd) / (logEnd - durableEnd);
+      demand.ifPresent(it -> it.onDurable(share));
+      durableEnd = end;
+    }
   }
 
   private void releaseJournal(int newestFile) {
@@ -337,7 +347,7 @@ public final class Durability {
     if (schedule.isDeferred()) {
       boolean overdue =
           mode instanceof Mode.Memory && schedule.onDeferredTick(tick.nowMs()) >= MEMORY_FLUSH_MS;
-      if (overdue || !mayAcknowledgeEarly(tick.conditions())) {
+      if (overdue || (!awaitsTurnEnd && !mayAcknowledgeEarly(tick.conditions()))) {
         requireFlush();
       }
     }
@@ -346,13 +356,12 @@ public final class Durability {
 
   private void onFlushed(DurabilityEvent.Flushed flush) {
     schedule.onFinished();
-    demand.ifPresent(DirectDemand::onDurable);
     if (flush.generation() != generation) {
       return; // its records may be truncated, and a flush of the new generation follows
     }
     flushedGeneration = generation;
     flushedEnd = flush.end();
-    durableEnd = Math.max(durableEnd, flushedEnd);
+    advanceDurableEnd(flushedEnd);
     releaseJournal(flush.newestFile());
     unmarkIfDrained();
     acknowledgeFlushed();

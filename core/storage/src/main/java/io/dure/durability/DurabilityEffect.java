@@ -8,7 +8,10 @@ import java.util.List;
  * {@link Report} may lead to further events, so it is always the last effect of its step.
  */
 public sealed interface DurabilityEffect {
-  /** Report {@code TurnEnded} when the event loop has handled all work that is currently ready. */
+  /**
+   * Report {@code TurnEnded} when the event loop has handled all work that is currently ready, or
+   * later if the device needs larger writes.
+   */
   record AwaitTurnEnd() implements DurabilityEffect {}
 
   /** Flush the log in the background, then report {@code Flushed}. */
@@ -22,9 +25,6 @@ public sealed interface DurabilityEffect {
    * head of the queue.
    */
   record QueueFlush() implements DurabilityEffect {}
-
-  /** The journal has rolled to a new file: flush the queued logs that still need older files. */
-  record AdvanceQueue() implements DurabilityEffect {}
 
   /** Hold later appends in memory, and write them to the device with each flush. */
   record BeginDirect() implements DurabilityEffect {}

@@ -14,7 +14,7 @@ public sealed interface DurabilityEvent {
    * @param joined whether the replica has durably joined its epoch
    * @param journalOpen whether the journal accepts entries
    * @param newestFile the number of the journal's newest file
-   * @param directOpen whether there is memory for another log in {@link Mode.Direct}
+   * @param directOpen whether the memory and the device allow another log in {@link Mode.Direct}
    */
   record Conditions(boolean joined, boolean journalOpen, int newestFile, boolean directOpen) {}
 
@@ -28,7 +28,7 @@ public sealed interface DurabilityEvent {
   /** The log is about to be truncated or reset to {@code end}. The host runs the effects first. */
   record Truncating(long end) implements DurabilityEvent {}
 
-  /** An append in {@link Mode.Direct} went to the page cache, because no memory was available. */
+  /** There is no memory for {@link Mode.Direct}, or the device needs fewer operations. */
   record DirectRefused() implements DurabilityEvent {}
 
   record PolicyChanged(Policy policy) implements DurabilityEvent {}

@@ -33,7 +33,7 @@ class DurabilityTest {
   private static final JournalLimits LIMITS = new JournalLimits(1, 1_000);
   private static final long MARK = 7;
 
-  private DirectLimits direct = new DirectLimits(Integer.MAX_VALUE, 1);
+  private DirectLimits direct = new DirectLimits(1, Integer.MAX_VALUE);
   private Durability core;
   private Conditions conditions = new Conditions(true, true, 1, true);
   private long end;
@@ -125,7 +125,7 @@ class DurabilityTest {
 
   /** Opens a log that measures two rounds at a time, and completes two large rounds. */
   private void openWithLargeRounds() {
-    direct = new DirectLimits(2, 2_000);
+    direct = new DirectLimits(2, 1_500);
     open(Policy.JOURNAL, Unflushed.NONE, 10, 10);
     conditions = new Conditions(true, false, 1, true);
     rounds(2, 2_000);
@@ -155,7 +155,7 @@ class DurabilityTest {
 
   @Test
   void journaledLogRemovesItsMarkBeforeItWritesDirectly() {
-    direct = new DirectLimits(2, 300);
+    direct = new DirectLimits(2, 250);
     openEarly(Policy.JOURNAL);
     for (int i = 0; i < 2; i++) {
       append(300);
@@ -169,7 +169,24 @@ class DurabilityTest {
   }
 
   @Test
-  void logLeavesDirectModeOnlyBelowHalfTheRoundSize() {
+  void smallAppendsThatPileUpBehindTheJournalAreWrittenDirectly() {
+    direct = new DirectLimits(1, 900);
+    openEarly(Policy.JOURNAL);
+    for (int i = 0; i < 5; i++) {
+      append(300);
+      journaled(end);
+    }
+    assertThat(core.wantsDirect()).isFalse();
+
+    for (int i = 0; i < 3; i++) {
+      append(300);
+    }
+    journaled(end - 2);
+    assertThat(core.wantsDirect()).isTrue();
+  }
+
+  @Test
+  void logLeavesDirectModeOnlyBelowHalfOfTheLimit() {
     openDirect();
     flushed();
     rounds(5, 1_100);

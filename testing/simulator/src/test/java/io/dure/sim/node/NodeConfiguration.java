@@ -18,12 +18,13 @@ final class NodeConfiguration {
 
   /**
    * In half of the runs, logs often enter and leave direct writes, and run out of memory for them.
+   * Wherever there is a cache, journaled logs gather their appends.
    */
   private static final List<DirectSettings> DIRECT =
       List.of(
           DirectSettings.of(0),
           DirectSettings.of(0),
-          DirectSettings.of(0),
+          new DirectSettings(4 << 10, 512, 700, new DirectLimits(1, Integer.MAX_VALUE)),
           new DirectSettings(32 << 10, 512, 2_000, new DirectLimits(3, 1)),
           new DirectSettings(8 << 10, 512, 700, new DirectLimits(2, 200)),
           new DirectSettings(64 << 10, 1_024, 300, new DirectLimits(8, 250)));
@@ -35,7 +36,7 @@ final class NodeConfiguration {
   }
 
   boolean usesDirectWrites() {
-    return direct.cacheBytes() > 0;
+    return direct.cacheBytes() > 0 && direct.limits().waitingBytes() < Integer.MAX_VALUE;
   }
 
   /**
