@@ -6,10 +6,13 @@ import io.dure.durability.JournalLimits;
 import io.dure.log.index.IndexCache;
 import io.dure.memory.Budget;
 import io.dure.memory.MemoryBudget;
+import io.dure.runtime.durability.DirectRounds;
 import io.dure.runtime.durability.DurabilityContext;
 import io.dure.runtime.durability.Journal;
+import io.dure.runtime.durability.JournalRounds;
 import io.dure.runtime.durability.JournaledLogs;
 import io.dure.runtime.durability.RecoveryBacklog;
+import io.dure.runtime.durability.WritePolicy;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.ReplicationThrottle;
 import io.dure.runtime.loop.Loop;
@@ -35,6 +38,7 @@ final class LoopContexts {
   private final NodeEnvironment environment;
   private final ReplicaStates states;
   private final Journal journal;
+  private final WritePolicy writePolicy = new WritePolicy();
   private final List<LoopContext> contexts = new ArrayList<>();
 
   /** Reads the node's durable state from disk. This call blocks. */
@@ -113,6 +117,7 @@ final class LoopContexts {
   }
 
   private DurabilityContext durabilityContext(Loop loop) {
+    var journaledLogs = new JournaledLogs(environment.clock()::nowMs, journal::filledFiles);
     return new DurabilityContext(
         loop,
         environment.disk(),
@@ -120,9 +125,12 @@ final class LoopContexts {
         states,
         journal,
         new JournalLimits(settings.journal().minAppends(), settings.journal().entryBytes()),
-        new JournaledLogs(environment.clock()::nowMs, journal::newest, journal::flushThreshold),
-        new RecoveryBacklog(settings.recoveryBacklogBytes() / environment.loops().size()),
         settings.direct().limits(),
+        journaledLogs,
+        new RecoveryBacklog(settings.recoveryBacklogBytes() / environment.loops().size()),
+        writePolicy,
+        new JournalRounds(loop, environment.clock()::nowNs, journaledLogs::delayNs),
+        new DirectRounds(loop, environment.clock()::nowNs),
         new TailCache(
             environment.disk(),
             settings.direct(),

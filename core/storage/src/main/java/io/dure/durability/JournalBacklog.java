@@ -16,7 +16,7 @@ final class JournalBacklog {
    * A log stops using the journal while it still needs a file that is this many files behind the
    * newest.
    */
-  private static final int MAX_FILES_BEHIND = 2;
+  private static final int MAX_FILES_BEHIND = 3;
 
   private final JournalLimits limits;
 
@@ -94,12 +94,11 @@ final class JournalBacklog {
     return batches;
   }
 
-  /** Records an entry in {@code file}, and returns whether the log also needs an older file. */
-  boolean onWritten(int file) {
+  /** Records an entry in {@code file}. */
+  void onWritten(int file) {
     if (!holdsFile()) {
       oldestFile = file;
     }
-    return file > oldestFile;
   }
 
   void onFlushed(long flushedEnd, long logEnd, int newestFile) {

@@ -20,8 +20,16 @@ public record DurabilityContext(
     ReplicaStates states,
     Journal journal,
     JournalLimits journalLimits,
+    DirectLimits directLimits,
     JournaledLogs journaledLogs,
     RecoveryBacklog recoveryBacklog,
-    DirectLimits directLimits,
+    WritePolicy writePolicy,
+    JournalRounds journalRounds,
+    DirectRounds directRounds,
     TailCache tails,
-    boolean followersAreRead) {}
+    boolean followersAreRead) {
+  public void onTick(long nowMs) {
+    journaledLogs.onTick();
+    writePolicy.onTick(nowMs, directRounds.meanWriteMs());
+  }
+}

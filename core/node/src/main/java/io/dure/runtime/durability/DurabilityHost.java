@@ -57,12 +57,15 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
   private final PartitionLog log;
   private final Owner owner;
   private final Durability core;
+  private final DirectPermit permit;
 
   /** The number of disk tasks in progress. */
   private int tasks;
 
   private boolean flushFailed;
   private boolean appendsAsLeader;
+  private boolean gathers;
+  private long bytesSinceFlush;
 
   private List<Runnable> afterFlush = List.of();
 
@@ -81,6 +84,7 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
     this.directory = opened.directory();
     this.log = opened.log();
     this.owner = owner;
+    this.permit = new DirectPermit(context.writePolicy());
     this.core =
         new Durability(
             policy(),
@@ -117,28 +121,54 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
   }
 
   private void step(DurabilityEvent event) {
-    for (DurabilityEffect effect : core.step(event)) {
+    List<DurabilityEffect> effects = core.step(event);
+    gatherWhileJournaled();
+    for (DurabilityEffect effect : effects) {
       run(effect);
+    }
+  }
+
+  /** Only the journal lets acknowledged records wait in the memory of this process. */
+  private void gatherWhileJournaled() {
+    boolean isJournaled = core.mode() instanceof Mode.Journal;
+    if (isJournaled != gathers) {
+      gathers = isJournaled;
+      if (gathers) {
+        log.beginDirect(context.tails().gathering());
+      } else {
+        endDirect();
+      }
     }
   }
 
   /** Must be called after every append. */
   public void onAppended(BatchSpan records, boolean asLeader) {
     appendsAsLeader = asLeader;
-    if (core.mode() instanceof Mode.Direct && !log.isDirect()) {
-      on(new DurabilityEvent.DirectRefused());
+    bytesSinceFlush += records.sizeBytes();
+    permit.onAppended(records.sizeBytes(), needsPermit() && stopped.isEmpty());
+    if (core.mode() instanceof Mode.Direct) {
+      context.directRounds().onAppended(records.sizeBytes());
+      if (!log.isDirect() || !isPermitted()) {
+        on(new DurabilityEvent.DirectRefused());
+      }
     }
     on(new DurabilityEvent.Appended(records));
-    updateBacklog();
+    if (stopped.isEmpty()) {
+      context.recoveryBacklog().onAppended(this, records.sizeBytes());
+    }
+  }
+
+  private boolean needsPermit() {
+    return core.wantsDirect() && core.waitingBytes() < DirectRounds.LARGE_WRITE_BYTES;
+  }
+
+  private boolean isPermitted() {
+    return permit.isHeld() || !needsPermit();
   }
 
   /** Must be called after the log has released its idle resources. */
   public void onIdle() {
     on(new DurabilityEvent.Idle());
-    updateBacklog();
-  }
-
-  private void updateBacklog() {
     if (stopped.isEmpty()) {
       context.recoveryBacklog().update(this);
     }
@@ -150,6 +180,7 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
   }
 
   public void onTick(long nowMs) {
+    permit.onTick(nowMs);
     on(new DurabilityEvent.Tick(nowMs, owner.highWatermark(), conditions()));
   }
 
@@ -170,7 +201,7 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
   private DurabilityEvent.Conditions conditions() {
     Journal journal = context.journal();
     // The cache is allocated when it is first asked for room.
-    boolean directOpen = core.wantsDirect() && context.tails().hasRoom();
+    boolean directOpen = core.wantsDirect() && isPermitted() && context.tails().hasRoom();
     return new DurabilityEvent.Conditions(
         owner.hasJoined(), journal.isOpen(), journal.newest(), directOpen);
   }
@@ -239,12 +270,10 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
 
   private void run(DurabilityEffect effect) {
     switch (effect) {
-      case DurabilityEffect.AwaitTurnEnd _ ->
-          context.loop().atTurnEnd(() -> on(new DurabilityEvent.TurnEnded(conditions())));
+      case DurabilityEffect.AwaitTurnEnd _ -> awaitTurnEnd();
       case DurabilityEffect.Flush _ -> beginFlush();
       case DurabilityEffect.FlushNow _ -> log.flushRecords();
       case DurabilityEffect.QueueFlush _ -> context.journaledLogs().add(this);
-      case DurabilityEffect.AdvanceQueue _ -> context.journaledLogs().flushNext();
       case DurabilityEffect.BeginDirect _ -> log.beginDirect(context.tails().source(this::isRead));
       case DurabilityEffect.EndDirect _ -> endDirect();
       case DurabilityEffect.WriteMark e -> writeMark(e.policy());
@@ -272,6 +301,18 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
     }
   }
 
+  /** Quiet logs, elections and the metadata do not wait for a round. */
+  private void awaitTurnEnd() {
+    Runnable ended = () -> on(new DurabilityEvent.TurnEnded(conditions()));
+    if (gathers && owner.hasJoined()) {
+      context.journalRounds().add(ended);
+    } else if (core.mode() instanceof Mode.Direct && owner.hasJoined()) {
+      context.directRounds().add(ended);
+    } else {
+      context.loop().atTurnEnd(ended);
+    }
+  }
+
   private boolean isRead() {
     return appendsAsLeader || context.followersAreRead();
   }
@@ -295,8 +336,17 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
     // Retention can make the recovery points of all logs due at once, and each writes several
     // files.
     boolean isPaced = log.isRecoveryPointDue() && !id.equals(PartitionId.METADATA);
-    Runnable finish = isPaced ? () -> context.loop().runPaced(end) : end;
+    Runnable finish = measured(isPaced ? () -> context.loop().runPaced(end) : end);
     ticket.runAsync(finish, () -> submit(task, finish));
+  }
+
+  /** Reports a direct write to the rounds, from now until the returned action runs. */
+  private Runnable measured(Runnable finish) {
+    long bytes = bytesSinceFlush;
+    bytesSinceFlush = 0;
+    return core.mode() instanceof Mode.Direct && bytes > 0
+        ? context.directRounds().onWriteStarted(bytes, finish)
+        : finish;
   }
 
   private void onFlushEnded(FlushTicket ticket, Optional<DiskException> failure) {
@@ -399,6 +449,7 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
   /** Stops handling events. {@code onTaskEnded} runs whenever a pending disk task completes. */
   public void stop(Runnable onTaskEnded) {
     stopped = Optional.of(onTaskEnded);
+    permit.release();
     context.journaledLogs().remove(this);
     context.recoveryBacklog().remove(this);
     afterFlush = List.of();

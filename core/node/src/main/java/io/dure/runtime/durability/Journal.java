@@ -139,13 +139,9 @@ public final class Journal {
     return files.newest();
   }
 
-  /**
-   * Returns the file number up to which dependent logs should be flushed now, so that the next file
-   * is free in time. This is the second newest file once the newest has reached a quarter of its
-   * normal size.
-   */
-  public int flushThreshold() {
-    return files.flushThreshold();
+  /** Returns the number of files that this process has filled, including a part of the newest. */
+  public double filledFiles() {
+    return files.filled();
   }
 
   /** Records that the partition's log is flushed up to {@code end} (exclusive). */

@@ -235,7 +235,7 @@ final class JournalFile {
     JournalGroup.encode(nextGroup(), files, ends, bootId, entries, buffer.clear());
     int size = buffer.position();
     file.write(end, buffer.flip());
-    growPast(end + size);
+    growPast(end + size, groups > 0 && size < PREALLOCATE_BYTES / 8);
     file.flush();
     neededFiles = files;
     end += size;
@@ -243,9 +243,10 @@ final class JournalFile {
     ended = ends;
   }
 
-  private void growPast(long written) {
+  /** Zeros double the bytes of a new file, which pays off only if many groups overwrite them. */
+  private void growPast(long written, boolean preallocates) {
     if (written > allocated) {
-      long ahead = groups == 0 ? 0 : Math.clamp(maxBytes - written, 0, PREALLOCATE_BYTES);
+      long ahead = preallocates ? Math.clamp(maxBytes - written, 0, PREALLOCATE_BYTES) : 0;
       file.write(written, ZEROS.slice(0, (int) ahead));
       allocated = written + ahead;
     }

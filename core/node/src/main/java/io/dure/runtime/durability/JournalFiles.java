@@ -25,9 +25,12 @@ final class JournalFiles {
    * A file may grow by its normal size for every this many logs, up to {@link #MAX_GROWTH} times
    * that size.
    */
-  static final int LOGS_PER_FILE = 500;
+  static final int LOGS_PER_FILE = 250;
 
   private static final int MAX_GROWTH = 8;
+
+  /** A restart keeps the location of each entry in the heap. */
+  static final int MAX_ENTRIES_PER_FILE = 400_000;
 
   /** Each file uses at most this fraction (1/n) of the free disk space. */
   private static final int SPACE_SHARE = 64;
@@ -40,7 +43,9 @@ final class JournalFiles {
   private final List<JournalFile> files;
   private final GroupBuffers buffers = new GroupBuffers();
   private volatile int newest;
-  private volatile int flushThreshold;
+  private volatile double filled;
+  private long affordableBytes;
+  private int entriesInNewest;
   private volatile boolean begun;
 
   /**
@@ -72,9 +77,9 @@ final class JournalFiles {
     return newest;
   }
 
-  /** See {@link Journal#flushThreshold}. */
-  int flushThreshold() {
-    return flushThreshold;
+  /** See {@link Journal#filledFiles}. */
+  double filled() {
+    return filled;
   }
 
   /** Returns true if this process has started a file. */
@@ -128,32 +133,34 @@ final class JournalFiles {
    * @param size an upper bound on the size in the file, in bytes
    */
   boolean write(List<Entry> entries, int size) {
-    if (!makeRoom(current(), size) && !beginNext()) {
+    long limitBytes = limitBytes();
+    current().limit(limitBytes);
+    boolean fits = current().fits(size) && entriesInNewest < MAX_ENTRIES_PER_FILE;
+    if (!fits && !beginNext()) {
       return false;
     }
     JournalFile file = current();
     // Register first, because a log may report a flush before this method returns.
     need(file, entries);
     file.write(entries, neededFiles(), false, disk.bootId(), buffers.next(size));
-    flushThreshold = file.number() - (file.usedBytes() > fileBytes / 4 ? 1 : 2);
+    entriesInNewest += entries.size();
+    filled =
+        filled()
+            + Math.max((double) size / limitBytes, (double) entries.size() / MAX_ENTRIES_PER_FILE);
     return true;
   }
 
   /**
-   * Grows the file if necessary and returns true if {@code size} more bytes fit. A full file forces
-   * a flush of each log that needs it, so its limit grows with the number of logs to keep the
-   * flushes per byte constant.
+   * Returns the size of a full file. Its reuse requires a flush of each log that needs it, so it
+   * grows with the number of logs to keep the flushes per byte constant.
    */
-  private boolean makeRoom(JournalFile file, int size) {
-    if (file.fits(size)) {
-      return true;
+  private synchronized long limitBytes() {
+    int logs = 0;
+    for (JournalFile file : files) {
+      logs = Math.max(logs, file.logs());
     }
-    int times;
-    synchronized (this) {
-      times = Math.clamp(Math.ceilDiv(file.logs(), LOGS_PER_FILE), 1, MAX_GROWTH);
-    }
-    file.limit(Math.min(times * fileBytes, disk.usableBytes() / SPACE_SHARE));
-    return file.fits(size);
+    int times = Math.min(Math.ceilDiv(logs, LOGS_PER_FILE), MAX_GROWTH);
+    return Math.max(fileBytes, Math.min(times * fileBytes, affordableBytes));
   }
 
   private void writeEmpty(JournalFile file, boolean ends) {
@@ -205,6 +212,8 @@ final class JournalFiles {
         free.orElseGet(() -> new JournalFile(disk.openForBlocks(newName()), fileBytes));
     int number = newest + 1;
     next.limit(fileBytes);
+    affordableBytes = disk.usableBytes() / SPACE_SHARE;
+    entriesInNewest = 0;
     next.begin(number, neededFiles(), disk.bootId(), buffers.next(EMPTY_GROUP_BYTES));
     disk.flushDirectory("");
     before.ifPresent(file -> writeEmpty(file, true));

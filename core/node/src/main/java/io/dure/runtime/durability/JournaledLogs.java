@@ -2,18 +2,26 @@ package io.dure.runtime.durability;
 
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
-import java.util.function.IntSupplier;
+import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * The logs of one event loop whose newest records are durable only in the journal. No request waits
- * for their flushes, so they are flushed one at a time, oldest first, and at most one per tick
- * unless the journal needs space. As a result they rarely delay a journal write, and their cost
- * does not grow with the number of logs. Accessed only from that loop.
+ * The logs of one event loop whose newest records are durable only in the journal. They are flushed
+ * oldest first, in step with the journal, so that each flush is large and they never come all at
+ * once. Accessed only from that loop.
  */
 public final class JournaledLogs {
-  /** A log is flushed after this time even if the journal has space. */
+  /** Each tick flushes one log that has waited for this time, even if the journal has space. */
   static final long MAX_AGE_MS = 1_000;
+
+  /** Every log is flushed once while the journal fills this many of its four files. */
+  static final double FILES_PER_PASS = 1.75;
+
+  /** Leaves flush threads to the writes for which requests wait. */
+  static final int MAX_FLUSHES = 6;
+
+  private static final long DELAY_PER_FLUSH_NS = 1_000_000;
+  private static final long MAX_DELAY_NS = 200_000_000;
 
   /** A log that is queued for flushing. */
   @FunctionalInterface
@@ -22,68 +30,73 @@ public final class JournaledLogs {
     void flush(Runnable done);
   }
 
-  /**
-   * The time at which a log was queued.
-   *
-   * @param file the newest journal file at that time; no older file contains unflushed records of
-   *     the log
-   */
-  private record QueuedAt(long ms, int file) {}
+  private record QueuedAt(long ms, double filledFiles) {}
 
   private final LongSupplier nowMs;
-  private final IntSupplier newestFile;
-  private final IntSupplier wantedFile;
+  private final DoubleSupplier filledFiles;
   private final SequencedMap<Log, QueuedAt> waiting = new LinkedHashMap<>();
-  private boolean tickUnused;
-  private boolean flushing;
+  private double countedFiles;
+
+  /** The number of flushes that should have started by now. */
+  private double due;
+
+  /** The flushes that were due at the previous tick and had not started at the latest one. */
+  private double overdue;
+
+  private int flushing;
 
   /**
-   * Creates the queue.
-   *
-   * @param newestFile the number of the newest journal file
-   * @param wantedFile the number up to which the journal will soon need to reuse its files
+   * @param filledFiles see {@link Journal#filledFiles}
    */
-  public JournaledLogs(LongSupplier nowMs, IntSupplier newestFile, IntSupplier wantedFile) {
+  public JournaledLogs(LongSupplier nowMs, DoubleSupplier filledFiles) {
     this.nowMs = nowMs;
-    this.newestFile = newestFile;
-    this.wantedFile = wantedFile;
+    this.filledFiles = filledFiles;
   }
 
   /** Queues a log that has records not covered by any flush in progress. */
   void add(Log log) {
-    waiting.putIfAbsent(log, new QueuedAt(nowMs.getAsLong(), newestFile.getAsInt()));
+    waiting.computeIfAbsent(log, _ -> new QueuedAt(nowMs.getAsLong(), filledFiles.getAsDouble()));
   }
 
   /** Removes a log that is flushed or closed outside of this queue. */
   void remove(Log log) {
-    waiting.remove(log);
+    if (waiting.remove(log) != null) {
+      due = Math.max(0, due - 1);
+    }
+  }
+
+  /** Returns an interval between journal writes that lets the flushes catch up. */
+  public long delayNs() {
+    return Math.min(MAX_DELAY_NS, (long) overdue * DELAY_PER_FLUSH_NS);
   }
 
   public void onTick() {
-    tickUnused = true;
-    flushNext();
+    overdue = due;
+    double filled = filledFiles.getAsDouble();
+    due = Math.min(waiting.size(), due + waiting.size() * (filled - countedFiles) / FILES_PER_PASS);
+    countedFiles = filled;
+    if (flushing == 0 && !waiting.isEmpty() && nowMs.getAsLong() >= oldest().ms() + MAX_AGE_MS) {
+      due = Math.max(due, 1);
+    }
+    flushDue();
   }
 
-  /**
-   * Flushes the oldest log if it keeps a full journal file in use or has reached the maximum age.
-   */
-  public void flushNext() {
-    if (flushing || waiting.isEmpty()) {
-      return;
+  private QueuedAt oldest() {
+    return waiting.firstEntry().getValue();
+  }
+
+  private void flushDue() {
+    while (flushing < MAX_FLUSHES
+        && !waiting.isEmpty()
+        && (due >= 1 || countedFiles > oldest().filledFiles() + FILES_PER_PASS)) {
+      due = Math.max(0, due - 1);
+      flushing++;
+      waiting.pollFirstEntry().getKey().flush(this::onFlushed);
     }
-    QueuedAt since = waiting.firstEntry().getValue();
-    boolean due =
-        since.file() < newestFile.getAsInt() || nowMs.getAsLong() >= since.ms() + MAX_AGE_MS;
-    if (!(due && tickUnused) && since.file() > wantedFile.getAsInt()) {
-      return;
-    }
-    tickUnused = false;
-    flushing = true;
-    waiting.pollFirstEntry().getKey().flush(this::onFlushed);
   }
 
   private void onFlushed() {
-    flushing = false;
-    flushNext();
+    flushing--;
+    flushDue();
   }
 }

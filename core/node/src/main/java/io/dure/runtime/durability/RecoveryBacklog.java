@@ -22,13 +22,30 @@ public final class RecoveryBacklog {
     void advanceRecoveryPoint();
   }
 
-  /** The sequence number orders entries of equal size. */
-  private record Entry(Log log, long bytes, long sequence) {}
+  private static final class Entry {
+    private final Log log;
+
+    /** Orders entries of equal rank. */
+    private final long sequence;
+
+    /** The bytes when the entry was sorted. Sorting it at each append would be expensive. */
+    private final long rank;
+
+    private long bytes;
+
+    Entry(Log log, long bytes, long sequence) {
+      this.log = log;
+      this.sequence = sequence;
+      this.rank = bytes;
+      this.bytes = bytes;
+    }
+  }
 
   private final long limitBytes;
   private final Map<Log, Entry> entries = new HashMap<>();
   private final TreeSet<Entry> bySize =
-      new TreeSet<>(Comparator.comparingLong(Entry::bytes).thenComparingLong(Entry::sequence));
+      new TreeSet<>(
+          Comparator.comparingLong((Entry it) -> it.rank).thenComparingLong(it -> it.sequence));
 
   /** The logs that were told to advance. They are not counted until a flush completes. */
   private final Set<Log> advancing = new HashSet<>();
@@ -40,6 +57,21 @@ public final class RecoveryBacklog {
     this.limitBytes = limitBytes;
   }
 
+  /**
+   * Like {@link #update}, after an append. The log is sorted again once it has grown by a quarter.
+   */
+  void onAppended(Log log, int bytes) {
+    Entry entry = entries.get(log);
+    if (entry == null
+        || entry.bytes + bytes > entry.rank + entry.rank / 4
+        || totalBytes + bytes > limitBytes) {
+      update(log);
+    } else {
+      entry.bytes += bytes;
+      totalBytes += bytes;
+    }
+  }
+
   /** Counts the log's current bytes, and enforces the limit. */
   void update(Log log) {
     if (advancing.contains(log)) {
@@ -47,13 +79,13 @@ public final class RecoveryBacklog {
     }
     remove(log);
     var entry = new Entry(log, log.bytesToRecover(), sequence++);
-    if (entry.bytes() > 0) {
+    if (entry.bytes > 0) {
       entries.put(log, entry);
       bySize.add(entry);
-      totalBytes += entry.bytes();
+      totalBytes += entry.bytes;
     }
     while (totalBytes > limitBytes) {
-      Log furthest = bySize.last().log();
+      Log furthest = bySize.last().log;
       remove(furthest);
       advancing.add(furthest);
       furthest.advanceRecoveryPoint();
@@ -72,7 +104,7 @@ public final class RecoveryBacklog {
     Entry entry = entries.remove(log);
     if (entry != null) {
       bySize.remove(entry);
-      totalBytes -= entry.bytes();
+      totalBytes -= entry.bytes;
     }
   }
 }

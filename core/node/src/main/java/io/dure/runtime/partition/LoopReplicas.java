@@ -212,7 +212,7 @@ public final class LoopReplicas {
     }
     long nowMs = context.clock().nowMs();
     ticker.onTick(nowMs);
-    context.durability().journaledLogs().onTick();
+    context.durability().onTick(nowMs);
     listeners.tick(nowMs);
     compactor.onTick(nowMs);
     scrubber.onTick(nowMs);

@@ -96,7 +96,7 @@ class JournalTest {
   @Test
   void fileSharedByManyLogsGrowsAndIsFullyRecovered() {
     var disk = new SimDisk(new SimRng(1));
-    var settings = new JournalSettings(100_000, 1, 10_000);
+    var settings = new JournalSettings(54_000, 1, 10_000);
     Journal journal = Journal.open(disk, flushes, settings);
     long mark = journal.newMark();
     int logs = 3 * JournalFiles.LOGS_PER_FILE;
@@ -111,7 +111,7 @@ class JournalTest {
     }
     disk.crash();
 
-    assertThat(newest).as("70 KB in each round").containsExactly(1, 1, 1, 1, 2);
+    assertThat(newest).as("35 KB in each round").containsExactly(1, 1, 1, 1, 2);
     assertThat(values(Journal.open(disk, flushes, settings), logs - 1, mark))
         .containsExactly(0, 1, 2, 3, 4);
   }

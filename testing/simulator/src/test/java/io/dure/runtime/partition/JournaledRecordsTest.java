@@ -6,6 +6,7 @@ import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.controller.api.Command;
 import io.dure.runtime.settings.JournalSettings;
 import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimClient;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests complete nodes that write small appends to their journal. */
 class JournaledRecordsTest {
   private static final JournalSettings ALWAYS = new JournalSettings(1 << 20, 1, 64 << 10);
+  private static final String SEGMENT = "t-0/00000000000000000000.log";
   private static final int PARTITIONS = 3;
   private static final int IDLE_MS = 5_000;
 
@@ -112,6 +114,37 @@ class JournaledRecordsTest {
   }
 
   @Test
+  void gatheredRecordsAreReadAtOnceAndRecoveredAfterAKill() {
+    start(1);
+    NodeId node = cluster.voters().getFirst();
+    byte[] before = cluster.disk(node).contents(SEGMENT);
+    commit(5);
+    assertNoRecordIsLost();
+    assertThat(cluster.disk(node).contents(SEGMENT)).isEqualTo(before);
+
+    cluster.kill(node);
+    cluster.start(node);
+    assertNoRecordIsLost();
+  }
+
+  @Test
+  void recordsAreNotGatheredWithoutTheJournal() {
+    start(1);
+    var change = new Command.ConfigChange("durability", Command.Change.SET, "replicated");
+    var alteration =
+        new Command.Alteration(new Command.ConfigTarget.Topic("t"), false, List.of(change));
+    client.execute(new Command.AlterConfigs(List.of(alteration), false));
+    for (int i = 0; i < 3; i++) {
+      cluster.runForMs(100);
+      commit(2);
+    }
+
+    cluster.voters().forEach(cluster::kill);
+    cluster.voters().forEach(cluster::start);
+    assertNoRecordIsLost();
+  }
+
+  @Test
   void simultaneousPowerLossOnAllNodesLosesNoRecord() {
     start(3);
     for (int i = 0; i < 4; i++) {
@@ -154,7 +187,8 @@ class JournaledRecordsTest {
   void markerRemovedByEarlierProcessCannotReappearAfterTruncation() {
     start(1);
     NodeId node = cluster.voters().getFirst();
-    // Simulate a process that is killed while it removes the marker.
+    // Simulate a process that is killed while it removes the marker of a flushed log.
+    cluster.runForMs(2_000);
     cluster.kill(node);
     cluster.disk(node).delete("t-0/unflushed");
     cluster.disk(node).delete("t-0/unflushed.copy");
