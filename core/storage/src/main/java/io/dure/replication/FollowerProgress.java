@@ -27,6 +27,7 @@ final class FollowerProgress {
   private long durableEnd;
 
   private boolean begun;
+  private long beganAt;
   private boolean sending;
   private long nextOffset;
   private long sentHighWatermark = -1;
@@ -69,6 +70,14 @@ final class FollowerProgress {
   /** Returns whether the follower has responded to the last Begin with its log end offset. */
   boolean begun() {
     return begun;
+  }
+
+  /**
+   * Returns whether the follower responds, and has reported the records before {@code end}, even if
+   * they are not durable.
+   */
+  boolean hasReceived(long end) {
+    return begun && joined && Math.max(beganAt, durableEnd) >= end;
   }
 
   boolean sending() {
@@ -134,6 +143,7 @@ final class FollowerProgress {
       durableEnd = 0;
     }
     begun = true;
+    beganAt = end;
     nextOffset = end;
     resendHighWatermark = true;
     clearInFlight();

@@ -154,6 +154,15 @@ public final class Leadership {
     return end;
   }
 
+  /**
+   * Returns whether q replicas have the records before {@code end}, so that their commit depends
+   * only on disks.
+   */
+  public boolean hasReachedQuorum(long end) {
+    return 1 + followers.stream().filter(it -> it.votes() && it.hasReceived(end)).count()
+        >= appointment.commitQuorum();
+  }
+
   /** Inserts an end offset, keeping the array in descending order. */
   private int insert(long end, int count) {
     int at = count;

@@ -3,16 +3,24 @@ package io.dure.runtime.stall;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
 import io.dure.controller.api.ControllerSettings;
 import io.dure.quorum.QuorumSettings;
 import io.dure.replication.ReplicaSettings;
+import io.dure.runtime.partition.api.Partitions.AppendOutcome;
+import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import io.dure.sim.SimNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests a node that catches up on a slow disk. All sizes are 1/32 of those in production. */
+/** Tests nodes with slow disks. All sizes are 1/32 of those in production. */
 class SlowDiskTest extends WrittenCluster {
   private static final int PARTITIONS = 24;
   private static final int WINDOW_BYTES = 256 << 10;
@@ -45,5 +53,48 @@ class SlowDiskTest extends WrittenCluster {
         .allMatch(each ->
             client.controller().image().partition(each).orElseThrow().inSync().contains(id));
     awaitAllEqual();
+  }
+
+  /** The backlog of one leader occupies all disks for longer than another leader's timeout. */
+  @ParameterizedTest
+  @Tag("slow")
+  @ValueSource(booleans = {false, true})
+  void saturatedDisksCauseNoElection(boolean oneIsOffline) {
+    start(new SimCluster(3, 3, 1), 6 * PARTITIONS, 3);
+    if (oneIsOffline) {
+      cluster.stop(node(false).id());
+    }
+    cluster.runForMs(5_000);
+    partitions.forEach(partition -> client.produceUntilCommitted(partition, "v"));
+    Map<PartitionId, NodeId> leaders =
+        partitions.stream().collect(Collectors.toMap(it -> it, client::awaitLeader));
+    NodeId busy = leaders.get(partitions.getFirst());
+    List<Integer> before = epochs();
+    cluster.alive().stream()
+        .filter(it -> !oneIsOffline || !it.id().equals(busy))
+        .forEach(it -> it.limitDisk(2 * BYTES_PER_SECOND));
+
+    List<SimClient.Pending<AppendOutcome>> responses = new ArrayList<>();
+    for (boolean isBacklog : List.of(true, false)) {
+      String value = "v".repeat(isBacklog ? WINDOW_BYTES : 1);
+      for (PartitionId each : partitions) {
+        if (leaders.get(each).equals(busy) == isBacklog) {
+          responses.add(client.send(leaders.get(each), each, SimClient.batch(value), 30_000));
+        }
+      }
+      cluster.runForMs(100);
+    }
+    cluster.runForMs(4_000);
+    assertThat(responses.getLast().isDone()).as("the last append is complete").isFalse();
+    cluster.runForMs(20_000);
+
+    assertThat(epochs()).isEqualTo(before);
+    assertThat(responses).allMatch(it -> it.get() instanceof AppendOutcome.Committed);
+  }
+
+  private List<Integer> epochs() {
+    return partitions.stream()
+        .map(it -> client.controller().image().partition(it).orElseThrow().epoch())
+        .toList();
   }
 }

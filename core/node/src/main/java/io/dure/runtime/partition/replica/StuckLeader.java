@@ -41,6 +41,9 @@ final class StuckLeader {
   /** The time until which the leader counts as unable to read records that a follower needs. */
   private long unreadableUntilMs = Long.MIN_VALUE;
 
+  /** The last time at which the oldest pending record waited only for disks. */
+  private long awaitedDisksMs = Long.MIN_VALUE;
+
   private long tickMs;
   private long reportAtMs;
   private long busyFollowersDeadlineMs;
@@ -64,6 +67,12 @@ final class StuckLeader {
     boolean waits = awaitsCommit() || (isUnreadable && !partition.isOpened());
     boolean commits =
         partition.reachesCommitQuorum() && (acknowledgedNow != acknowledged || !waits);
+    if (!commits
+        && partition.reachesCommitQuorum()
+        && !partition.mayContinueAlone()
+        && leadership.hasReachedQuorum(partition.highWatermark() + 1)) {
+      awaitedDisksMs = nowMs;
+    }
     if (commits || committed || partition.ledEpoch() != epoch || nowMs - tickMs > PAUSE_MS) {
       reportAtMs = nowMs + TIMEOUT_MS;
       busyFollowersDeadlineMs = reportAtMs + BUSY_FOLLOWERS_MS;
@@ -101,15 +110,16 @@ final class StuckLeader {
   }
 
   /**
-   * Returns true if enough followers are acknowledging records of other partitions. In that case
-   * the network is working, and elections would only add to their load.
+   * Returns true if enough followers are acknowledging records of other partitions, or have the
+   * pending ones. In that case the network is working, and elections would only add to their load.
    */
   private boolean waitsForBusyFollowers(long nowMs) {
     long working =
         partition.image().voters().stream()
             .filter(node -> services.hasProgressed(node, nowMs - TIMEOUT_MS))
             .count();
-    return nowMs < busyFollowersDeadlineMs && working + 1 >= partition.commitQuorum();
+    return nowMs < busyFollowersDeadlineMs
+        && (working + 1 >= partition.commitQuorum() || awaitedDisksMs >= nowMs - TIMEOUT_MS);
   }
 
   /**
