@@ -38,7 +38,7 @@ final class LoopContexts {
   private final NodeEnvironment environment;
   private final ReplicaStates states;
   private final Journal journal;
-  private final WritePolicy writePolicy = new WritePolicy();
+  private final WritePolicy writePolicy;
   private final List<LoopContext> contexts = new ArrayList<>();
 
   /** Reads the node's durable state from disk. This call blocks. */
@@ -49,6 +49,7 @@ final class LoopContexts {
       BiFunction<Loop, Integer, PeerSender> senders) {
     this.settings = settings;
     this.environment = environment;
+    this.writePolicy = new WritePolicy(TailCache.maxLogs(settings.direct()));
 
     var diskSpace =
         new DiskSpaceGuard(

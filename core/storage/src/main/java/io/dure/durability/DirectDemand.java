@@ -6,6 +6,9 @@ package io.dure.durability;
  * mode, and grows when the device is short of bytes. Owned by one {@link Durability}.
  */
 final class DirectDemand {
+  /** Keeps a few large rounds, as when a follower catches up, from changing the mode. */
+  private static final int MAX_ROUND_BYTES = 256 << 10;
+
   private final DirectLimits limits;
   private double waitingBytes;
   private double averageBytes;
@@ -29,7 +32,7 @@ final class DirectDemand {
   void onDurable(double share) {
     if (appendedInRound) {
       appendedInRound = false;
-      averageBytes += (waitingBytes - averageBytes) / limits.rounds();
+      averageBytes += (Math.min(waitingBytes, MAX_ROUND_BYTES) - averageBytes) / limits.rounds();
       exists = averageBytes >= (exists ? limits.waitingBytes() / 2.0 : limits.waitingBytes());
     }
     waitingBytes *= 1 - share;

@@ -33,14 +33,14 @@ public final class WritePolicy {
   private static final long FIRST_PAUSE_MS = 8_000;
 
   private static final long MAX_PAUSE_MS = 16 * FIRST_PAUSE_MS;
-  private static final int UNLIMITED = Integer.MAX_VALUE;
 
   /** The state before a trial. */
   private record Baseline(int permits, double bytesPerMs) {}
 
   private final LongAdder appendedBytes = new LongAdder();
   private final AtomicInteger held = new AtomicInteger();
-  private volatile int permits = UNLIMITED;
+  private final int maxPermits;
+  private volatile int permits;
 
   // Guarded by the monitor.
   private Optional<Baseline> trial = Optional.empty();
@@ -50,6 +50,14 @@ public final class WritePolicy {
   private long measureFromMs = Long.MIN_VALUE;
   private boolean isMeasuring;
   private boolean wasQueuing;
+
+  /**
+   * @param maxPermits the capacity of the tail caches. More logs would leave the journal in vain
+   */
+  public WritePolicy(int maxPermits) {
+    this.maxPermits = maxPermits;
+    this.permits = maxPermits;
+  }
 
   void onAppended(int bytes) {
     appendedBytes.add(bytes);
@@ -75,7 +83,7 @@ public final class WritePolicy {
     boolean isQueuing = meanWriteMs >= QUEUING_MS && held.get() > 0;
     wasQueuing |= isQueuing;
     if (!isMeasuring) {
-      if (nowMs >= measureFromMs && (isQueuing || permits != UNLIMITED)) {
+      if (nowMs >= measureFromMs && (isQueuing || permits != maxPermits)) {
         isMeasuring = true;
         wasQueuing = false;
         measureFromMs = nowMs;
@@ -95,17 +103,20 @@ public final class WritePolicy {
       permits = before.get().permits();
       return turnAround();
     }
-    if (held.get() < permits) {
-      permits = UNLIMITED;
+    if (held.get() < permits || permits == maxPermits) {
+      permits = maxPermits;
       triesMore = false;
       step = Math.ceilDiv(held.get(), STEPS);
     }
     boolean isPossible = triesMore || (wasQueuing && held.get() > 0 && bytesPerMs > 0);
-    if (!isPossible || (before.isPresent() && permits == UNLIMITED)) {
+    if (!isPossible || (before.isPresent() && permits == maxPermits)) {
       return turnAround();
     }
     trial = Optional.of(new Baseline(permits, bytesPerMs));
-    permits = triesMore ? permits + step : Math.max(0, Math.min(permits, held.get()) - step);
+    permits =
+        triesMore
+            ? Math.min(maxPermits, permits + step)
+            : Math.max(0, Math.min(permits, held.get()) - step);
     return SETTLE_MS;
   }
 

@@ -74,6 +74,12 @@ public final class TailCache {
             unwrittenBytes::addAndGet);
   }
 
+  /** Returns the number of logs that the caches of all event loops accept together. */
+  public static int maxLogs(DirectSettings settings) {
+    return Math.clamp(
+        settings.cacheBytes() / settings.chunkBytes() / CHUNKS_PER_LOG, 0, Integer.MAX_VALUE);
+  }
+
   /** Returns the means for a journaled log to gather its appends. */
   public DirectTail.Source gathering() {
     return gatherBuffers;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.function.IntToDoubleFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WritePolicyTest {
   private static final int TICK_MS = 50;
 
-  private final WritePolicy policy = new WritePolicy();
+  private final WritePolicy policy = new WritePolicy(110);
   private final List<DirectPermit> logs =
       Stream.generate(() -> new DirectPermit(policy)).limit(100).toList();
   private long nowMs;
@@ -72,5 +73,10 @@ class WritePolicyTest {
     other.onAppended(1, true);
 
     assertThat(other.isHeld()).isTrue();
+  }
+
+  @Test
+  void permitsDoNotExceedTheCapacityOfTheCaches() {
+    assertThat(IntStream.range(0, 500).filter(_ -> policy.updatePermit(false, true))).hasSize(110);
   }
 }
