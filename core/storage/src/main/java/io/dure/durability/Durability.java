@@ -186,6 +186,9 @@ public final class Durability {
     if (!early) {
       schedule.expedite();
     }
+    if (!conditions.journalOpen()) {
+      backlog.ifPresent(JournalBacklog::dropPending);
+    }
     flushIfDue();
     if (early && earlyEnd < logEnd) {
       earlyEnd = logEnd;
@@ -286,12 +289,12 @@ public final class Durability {
       return;
     }
     JournalBacklog appends = backlog.get();
+    entry.file().ifPresent(appends::onWritten);
     if (entry.file().isEmpty() || appends.hasGap(flushedEnd)) {
       appends.bypass(entry.end());
       expediteFlush();
       return;
     }
-    appends.onWritten(entry.file().getAsInt());
     if (entry.end() <= flushedEnd) {
       releaseJournal(
           entry.file().getAsInt()); // a flush completed first, and there may be no further flush

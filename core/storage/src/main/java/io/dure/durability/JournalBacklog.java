@@ -66,6 +66,11 @@ final class JournalBacklog {
     pendingBytes = 0;
   }
 
+  /** Leaves the pending appends, which retain their whole requests, to a flush of the log. */
+  void dropPending() {
+    bypass(gapEnd);
+  }
+
   /** Returns whether the log has had enough appends to justify the cost of a mark. */
   boolean isBusy() {
     return appends >= limits.minAppends();

@@ -272,6 +272,17 @@ class DurabilityTest {
   }
 
   @Test
+  void appendWhileTheJournalHasNoRoomIsFlushedAndTheEntryBeforeItIsReleased() {
+    openEarly(Policy.JOURNAL);
+    append();
+    conditions = new Conditions(true, false, 1, true);
+
+    assertThat(append()).containsExactly(new Flush());
+    assertThat(journaled(end - 1)).isEmpty();
+    assertThat(flushed()).contains(new DurabilityEffect.ReleaseJournal(end));
+  }
+
+  @Test
   void entryAfterRejectedEntryIsNotAcknowledged() {
     openEarly(Policy.JOURNAL);
     append();

@@ -181,7 +181,7 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
 
   public void onTick(long nowMs) {
     permit.onTick(nowMs);
-    on(new DurabilityEvent.Tick(nowMs, owner.highWatermark(), conditions()));
+    on(new DurabilityEvent.Tick(nowMs, owner.highWatermark(), conditions(true)));
   }
 
   /**
@@ -198,12 +198,12 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
     on(new DurabilityEvent.StoreEndRequested(owner.highWatermark()));
   }
 
-  private DurabilityEvent.Conditions conditions() {
+  private DurabilityEvent.Conditions conditions(boolean journalHasRoom) {
     Journal journal = context.journal();
     // The cache is allocated when it is first asked for room.
     boolean directOpen = core.wantsDirect() && isPermitted() && context.tails().hasRoom();
     return new DurabilityEvent.Conditions(
-        owner.hasJoined(), journal.isOpen(), journal.newest(), directOpen);
+        owner.hasJoined(), journal.isOpen() && journalHasRoom, journal.newest(), directOpen);
   }
 
   /**
@@ -303,7 +303,8 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
 
   /** Quiet logs, elections and the metadata do not wait for a round. */
   private void awaitTurnEnd() {
-    Runnable ended = () -> on(new DurabilityEvent.TurnEnded(conditions()));
+    Runnable ended =
+        () -> on(new DurabilityEvent.TurnEnded(conditions(context.journal().hasRoom())));
     if (gathers && owner.hasJoined()) {
       context.journalRounds().add(ended);
     } else if (core.mode() instanceof Mode.Direct && owner.hasJoined()) {

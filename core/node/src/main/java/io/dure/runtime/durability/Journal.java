@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -53,9 +54,11 @@ public final class Journal {
   private final FlushQueue flushes;
   private final JournalFiles files;
   private final JournalRecovery recovery;
+  private final long maxWaitingBytes;
+  private final AtomicLong waitingBytes = new AtomicLong();
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Guarded by the lock. Bounded, because each log queues only the appends of one turn.
+  // Guarded by the lock. Bounded, because logs add nothing unless the journal has room.
   private final ArrayDeque<QueuedEntry> waiting = new ArrayDeque<>();
   private boolean scheduled;
   private boolean taskRunning;
@@ -80,6 +83,7 @@ public final class Journal {
     this.disk = disk;
     this.flushes = flushes;
     this.recovery = recovery;
+    this.maxWaitingBytes = fileBytes;
     this.files = new JournalFiles(disk, fileBytes, recovery);
     this.marks = JournalGroup.number(recovery.newest() + 1, 0);
     this.damaged = recovery.isDamaged();
@@ -132,6 +136,14 @@ public final class Journal {
   /** Returns true if entries are currently accepted. */
   public boolean isOpen() {
     return !rejects;
+  }
+
+  /**
+   * Returns false while a whole file of entries waits for the device. Logs then flush instead,
+   * which frees the heap and writes each byte once.
+   */
+  public boolean hasRoom() {
+    return waitingBytes.get() < maxWaitingBytes;
   }
 
   /** Returns the number of the newest file. */
@@ -212,7 +224,9 @@ public final class Journal {
         return;
       }
       used = true;
-      waiting.add(new QueuedEntry(new Entry(partition, mark, end, batches), loop, done));
+      var entry = new Entry(partition, mark, end, batches);
+      waiting.add(new QueuedEntry(entry, loop, done));
+      waitingBytes.addAndGet(entry.sizeBytes());
       submits = !scheduled && !taskRunning;
       scheduled |= submits;
     } finally {
@@ -252,6 +266,7 @@ public final class Journal {
         entries.add(next.entry());
         bytes += next.entry().sizeBytes();
       }
+      waitingBytes.addAndGet(-bytes);
     } finally {
       lock.unlock();
     }

@@ -77,6 +77,19 @@ class JournalTest {
   }
 
   @Test
+  void hasNoRoomWhileAFileOfEntriesWaits() {
+    var process = new NodeProcess(new SimDisk(new SimRng(1)));
+    process.add(0, 0, 10_000);
+    assertThat(process.journal.hasRoom()).isTrue();
+    process.add(1, 0, 10_000);
+    assertThat(process.journal.hasRoom()).isFalse();
+
+    flushes.runAll();
+
+    assertThat(process.journal.hasRoom()).isTrue();
+  }
+
+  @Test
   void confirmedEntriesSurvivePowerLoss() {
     var disk = new SimDisk(new SimRng(1));
     var process = new NodeProcess(disk);
