@@ -18,6 +18,6 @@ public record DirectSettings(
 
   /** Returns the size of the writes in which journaled appends reach the page cache. */
   public int gatheredBytes() {
-    return Math.max(512, chunkBytes / 8);
+    return Math.max(512, chunkBytes / 4);
   }
 }

@@ -69,7 +69,7 @@ public final class TailCache {
     this.asyncWrites = asyncWrites;
     this.gatherBuffers =
         new GatherBuffers(
-            Math.min(bytes / 2, MAX_GATHERED_BYTES),
+            Math.min(bytes, MAX_GATHERED_BYTES),
             settings.gatheredBytes(),
             unwrittenBytes::addAndGet);
   }
