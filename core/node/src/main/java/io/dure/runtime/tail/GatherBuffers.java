@@ -9,29 +9,40 @@ import java.util.function.LongConsumer;
 
 /** The buffers of one event loop's {@link GatheredTail}s, allocated on demand. Thread-safe. */
 final class GatherBuffers implements DirectTail.Source {
+  /**
+   * The second half of the memory is divided this much finer, so that it serves thousands of logs.
+   */
+  private static final int SMALL_DIVISOR = 8;
+
+  private final long limitBytes;
   private final int bufferBytes;
   private final LongConsumer addUnwritten;
   private final ArrayDeque<ByteBuffer> free = new ArrayDeque<>(0);
-  private long unallocated;
+  private long allocatedBytes;
 
   GatherBuffers(long limitBytes, int bufferBytes, LongConsumer addUnwritten) {
     this.bufferBytes = bufferBytes;
     this.addUnwritten = addUnwritten;
-    this.unallocated = limitBytes / bufferBytes;
+    this.limitBytes = limitBytes;
   }
 
   @Override
   public synchronized Optional<DirectTail> begin(DiskFile file, long end) {
-    if (free.isEmpty() && unallocated > 0) {
-      unallocated--;
-      free.push(ByteBuffer.allocateDirect(bufferBytes));
+    int nextBytes = allocatedBytes < limitBytes / 2 ? bufferBytes : bufferBytes / SMALL_DIVISOR;
+    if (free.isEmpty() && allocatedBytes + nextBytes <= limitBytes) {
+      allocatedBytes += nextBytes;
+      free.push(ByteBuffer.allocateDirect(nextBytes));
     }
     return Optional.ofNullable(free.poll())
         .map(buffer -> new GatheredTail(this, CachedFile.of(file), end, buffer));
   }
 
   synchronized void release(ByteBuffer buffer) {
-    free.push(buffer);
+    if (buffer.capacity() == bufferBytes) {
+      free.addFirst(buffer);
+    } else {
+      free.addLast(buffer);
+    }
   }
 
   void addUnwritten(long bytes) {

@@ -13,6 +13,7 @@ import java.nio.channels.Channels;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class GatheredTailTest {
@@ -87,5 +88,13 @@ class GatheredTailTest {
     assertThatThrownBy(tail::flush).isInstanceOf(DiskException.class);
     tail.close();
     assertThat(unwritten).hasValue(0);
+  }
+
+  @Test
+  void laterLogsGetSmallerBuffersWithinTheLimit() {
+    var four = new GatherBuffers(4_096, 1_024, _ -> {});
+
+    assertThat(IntStream.range(0, 30).filter(i -> four.begin(disk.open("log" + i), 0).isPresent()))
+        .hasSize(2 + 16);
   }
 }
