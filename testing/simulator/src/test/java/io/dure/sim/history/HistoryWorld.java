@@ -143,7 +143,10 @@ final class HistoryWorld {
         new Pause(
             fromMs,
             run.wallMs(),
-            topics.stream().flatMap(it -> it.currentLogs().stream()).toList());
+            topics.stream()
+                .flatMap(it -> it.currentLogs().stream())
+                .filter(log -> !log.isDirect() || !log.needsFlush())
+                .toList());
     run.awaitNone(() -> topics.stream().flatMap(it -> it.overdue(pause).stream()).findFirst());
     // The checks that remove too much need time too.
     run.scheduler.runForMs(300);

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The time between two phases, in which no client writes.
  *
- * @param logs the logs that had all committed records when it began
+ * @param logs the logs that had all committed records in their files when it began
  */
 record Pause(long fromMs, long untilMs, List<PartitionLog> logs) {
   /** Returns a time that is not before a replica's last write of an entry. */
