@@ -57,7 +57,9 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
   private final PartitionLog log;
   private final Owner owner;
   private final Durability core;
-  private final DirectPermit permit;
+
+  /** Empty while the log is idle. */
+  private Optional<DirectPermit> permit = Optional.empty();
 
   /** The number of disk tasks in progress. */
   private int tasks;
@@ -84,7 +86,6 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
     this.directory = opened.directory();
     this.log = opened.log();
     this.owner = owner;
-    this.permit = new DirectPermit(context.writePolicy());
     this.core =
         new Durability(
             policy(),
@@ -145,7 +146,10 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
   public void onAppended(BatchSpan records, boolean asLeader) {
     appendsAsLeader = asLeader;
     bytesSinceFlush += records.sizeBytes();
-    permit.onAppended(records.sizeBytes(), needsPermit() && stopped.isEmpty());
+    if (permit.isEmpty()) {
+      permit = Optional.of(new DirectPermit(context.writePolicy()));
+    }
+    permit.get().onAppended(records.sizeBytes(), needsPermit() && stopped.isEmpty());
     if (core.mode() instanceof Mode.Direct) {
       context.directRounds().onAppended(records.sizeBytes());
       if (!log.isDirect() || !isPermitted()) {
@@ -163,12 +167,18 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
   }
 
   private boolean isPermitted() {
-    return permit.isHeld() || !needsPermit();
+    return !needsPermit() || permit.filter(DirectPermit::isHeld).isPresent();
+  }
+
+  private void releasePermit() {
+    permit.ifPresent(DirectPermit::release);
+    permit = Optional.empty();
   }
 
   /** Must be called after the log has released its idle resources. */
   public void onIdle() {
     on(new DurabilityEvent.Idle());
+    releasePermit();
     if (stopped.isEmpty()) {
       context.recoveryBacklog().update(this);
     }
@@ -180,7 +190,7 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
   }
 
   public void onTick(long nowMs) {
-    permit.onTick(nowMs);
+    permit.ifPresent(it -> it.onTick(nowMs));
     on(new DurabilityEvent.Tick(nowMs, owner.highWatermark(), conditions(true)));
   }
 
@@ -450,7 +460,7 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
   /** Stops handling events. {@code onTaskEnded} runs whenever a pending disk task completes. */
   public void stop(Runnable onTaskEnded) {
     stopped = Optional.of(onTaskEnded);
-    permit.release();
+    releasePermit();
     context.journaledLogs().remove(this);
     context.recoveryBacklog().remove(this);
     afterFlush = List.of();
