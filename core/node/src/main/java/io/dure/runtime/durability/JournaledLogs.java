@@ -67,7 +67,7 @@ public final class JournaledLogs {
 
   /** Returns an interval between journal writes that lets the flushes catch up. */
   public long delayNs() {
-    return Math.min(MAX_DELAY_NS, (long) overdue * DELAY_PER_FLUSH_NS);
+    return Math.min(MAX_DELAY_NS, ((long) overdue) * DELAY_PER_FLUSH_NS);
   }
 
   public void onTick() {
