@@ -172,7 +172,9 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
       isReceiveBufferFixed = true;
       transport
           .socketChannel()
-          .setOption(StandardSocketOptions.SO_RCVBUF, inbound.settings().receiveBufferBytes());
+          .setOption(
+              StandardSocketOptions.SO_RCVBUF,
+              Math.max(NetSettings.MIN_RECEIVE_BYTES, inbound.settings().receiveBufferBytes()));
     }
   }
 

@@ -42,6 +42,11 @@ public record NetSettings(
   /** The time after which a reserved connection is closed if it has not sent a request or hello. */
   public static final long RESERVED_IDLE_MS = 2_000;
 
+  /**
+   * A connection stalls if its buffer shrinks below the size of the segments that it has agreed to.
+   */
+  static final int MIN_RECEIVE_BYTES = 100 << 10;
+
   /** The TLS handshake timeout. */
   public static final long HANDSHAKE_MS = 10_000;
 

@@ -37,7 +37,8 @@ public final class NetworkKeys {
       KEYS.node("socket.receive.buffer.bytes", int32(-1, Integer.MAX_VALUE).in("bytes"), 100 << 10)
           .text(
               "The receive buffer for Java producers that write to more than 128 partitions of the"
-                  + " broker at once. Set -1 if they are far away. The system sizes all other buffers.");
+                  + " broker at once. Smaller sizes than the default are raised to it. With -1 or 0,"
+                  + " which suit distant producers, the system sizes it, as it does all others.");
 
   public static final Setting<Long> QUEUED_REQUEST_BYTES =
       KEYS.node("queued.max.request.bytes", int64(1L << 20, 1L << 40).in("bytes").orNone(-1L), -1)
