@@ -4,19 +4,23 @@ import static io.dure.text.ProgramName.DURE;
 
 import io.dure.cli.client.FailureText;
 import io.dure.cli.client.Topics;
+import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.TerminalOutput;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicExistsException;
@@ -80,7 +84,7 @@ final class PerfTopic {
     }
   }
 
-  /** Fails if the topic cannot be deleted. Brokers check that before they look for the topic. */
+  /** Deletes the topic if it exists. If deletion is disabled, this fails even if it does not. */
   private void requireDeletion() throws ExecutionException, InterruptedException {
     try {
       admin.deleteTopics(List.of(name)).all().get();
@@ -98,12 +102,30 @@ final class PerfTopic {
         () -> {
           TopicDescription topic =
               Objects.requireNonNull(
-                  admin.describeTopics(List.of(name)).allTopicNames().get().get(name));
+                  admin
+                      .describeTopics(
+                          List.of(name),
+                          new DescribeTopicsOptions().includeAuthorizedOperations(true))
+                      .allTopicNames()
+                      .get()
+                      .get(name));
+          requirePermissionToDelete(topic);
           Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
           Topics.partitions(topic, List.of()).forEach(it -> ends.put(it, OffsetSpec.latest()));
           admin.listOffsets(ends).all().get();
           return topic.partitions().getFirst().replicas().size();
         });
+  }
+
+  /** Brokers reveal this only for a topic that exists. */
+  private static void requirePermissionToDelete(TopicDescription topic) {
+    Set<AclOperation> allowed = topic.authorizedOperations();
+    if (allowed != null && !allowed.isEmpty() && !allowed.contains(AclOperation.DELETE)) {
+      throw new CommandException(
+          "nothing was written, because this user may not delete the topic; allow Delete on the topics "
+              + PREFIX
+              + "*");
+    }
   }
 
   /** Deletes the topic, once. Returns false, after an error message, if it may remain. */
@@ -116,7 +138,10 @@ final class PerfTopic {
         TerminalOutput.standardError()
             .line(
                 "error: the temporary topic may remain (%s); delete it with %s topic delete %s"
-                    .formatted(FailureText.message(e), DURE, name));
+                    .formatted(
+                        FailureText.message(Objects.requireNonNullElse(e.getCause(), e)),
+                        DURE,
+                        name));
       }
     }
     isRemoved = true;
