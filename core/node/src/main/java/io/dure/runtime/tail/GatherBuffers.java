@@ -14,6 +14,9 @@ final class GatherBuffers implements DirectTail.Source {
    */
   private static final int SMALL_DIVISOR = 8;
 
+  /** A kill can cut a batch where a buffer ends. Recovery accepts that only between sectors. */
+  private static final int SECTOR_BYTES = 512;
+
   private final long limitBytes;
   private final int bufferBytes;
   private final LongConsumer addUnwritten;
@@ -28,7 +31,8 @@ final class GatherBuffers implements DirectTail.Source {
 
   @Override
   public synchronized Optional<DirectTail> begin(DiskFile file, long end) {
-    int nextBytes = allocatedBytes < limitBytes / 2 ? bufferBytes : bufferBytes / SMALL_DIVISOR;
+    int smallBytes = Math.ceilDiv(bufferBytes / SMALL_DIVISOR, SECTOR_BYTES) * SECTOR_BYTES;
+    int nextBytes = allocatedBytes < limitBytes / 2 ? bufferBytes : smallBytes;
     if (free.isEmpty() && allocatedBytes + nextBytes <= limitBytes) {
       allocatedBytes += nextBytes;
       free.push(ByteBuffer.allocateDirect(nextBytes));

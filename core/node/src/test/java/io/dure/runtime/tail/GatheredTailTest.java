@@ -91,10 +91,10 @@ class GatheredTailTest {
   }
 
   @Test
-  void laterLogsGetSmallerBuffersWithinTheLimit() {
+  void laterLogsGetSmallerBuffersOfWholeSectors() {
     var four = new GatherBuffers(4_096, 1_024, _ -> {});
 
     assertThat(IntStream.range(0, 30).filter(i -> four.begin(disk.open("log" + i), 0).isPresent()))
-        .hasSize(2 + 16);
+        .hasSize(2 + 4);
   }
 }
