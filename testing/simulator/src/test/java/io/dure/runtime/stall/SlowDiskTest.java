@@ -58,8 +58,9 @@ class SlowDiskTest extends WrittenCluster {
   /** The backlog of one leader occupies all disks for longer than another leader's timeout. */
   @ParameterizedTest
   @Tag("slow")
-  @ValueSource(booleans = {false, true})
-  void saturatedDisksCauseNoElection(boolean oneIsOffline) {
+  @ValueSource(ints = {0, 1})
+  void saturatedDisksCauseNoElection(int offlineNodes) {
+    boolean oneIsOffline = offlineNodes == 1;
     start(new SimCluster(3, 3, 1), 6 * PARTITIONS, 3);
     if (oneIsOffline) {
       cluster.stop(node(false).id());
