@@ -7,6 +7,9 @@ import java.util.function.Function;
 
 /** An open file of a {@link Disk}. Positions and sizes are in bytes from the start of the file. */
 public interface DiskFile extends AutoCloseable {
+  /** The unit in which a power failure can tear a write. */
+  int SECTOR_BYTES = 512;
+
   /** See {@link DiskFile#read}. */
   interface Reader {
     int read(long position, ByteBuffer target);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.DiskException;
 import io.dure.log.format.BatchBuilder;
-import io.dure.log.segment.DirectTail;
+import io.dure.log.segment.BufferedTail;
 import io.dure.log.settings.LogSettings;
 import io.dure.runtime.tail.TailCaches;
 import io.dure.sim.SimDisk;
@@ -20,11 +20,11 @@ class DirectReadCheckTest {
 
   private final SimDisk disk = new SimDisk(new SimRng(1));
   private final PartitionLog log = PartitionLog.open(disk, "t-0", LogSettings.DEFAULT);
-  private final DirectTail.Source cache = TailCaches.fixed(disk, 512, 16).source(() -> true);
+  private final BufferedTail.Source cache = TailCaches.fixed(disk, 512, 16).source(() -> true);
 
   /** Writes the batches directly, and then changes a byte of the first one in the file. */
   private void appendAndCorruptFirst(int batches) {
-    log.beginDirect(cache);
+    log.beginBuffering(cache);
     for (int i = 0; i < batches; i++) {
       ByteBuffer batch =
           new BatchBuilder().add(Optional.empty(), Optional.of(new byte[900]), 1).build();
@@ -33,7 +33,7 @@ class DirectReadCheckTest {
       ticket.run();
       log.flushed(ticket);
     }
-    assertThat(log.isDirect()).isTrue();
+    assertThat(log.isBuffering()).isTrue();
     disk.flipBit(SEGMENT, 500, 0);
   }
 
@@ -52,14 +52,14 @@ class DirectReadCheckTest {
   @Test
   void recordsAreVerifiedAfterDirectWritesEnd() {
     appendAndCorruptFirst(20);
-    log.endDirect();
+    log.endBuffering();
     assertOnlyTheFirstBatchIsRejected();
   }
 
   @Test
   void recordsStayInTheCacheAfterDirectWritesEnd() {
     appendAndCorruptFirst(3);
-    log.endDirect();
+    log.endBuffering();
     assertThat(log.read(0, Integer.MAX_VALUE, 3).end()).isEqualTo(3);
     assertThat(disk.bytesRead(SEGMENT).cardinality()).isZero();
   }

@@ -3,7 +3,7 @@ package io.dure.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.log.format.BatchBuilder;
-import io.dure.log.segment.DirectTail;
+import io.dure.log.segment.BufferedTail;
 import io.dure.log.settings.LogSettings;
 import io.dure.runtime.tail.TailCaches;
 import io.dure.sim.SimDisk;
@@ -18,7 +18,7 @@ class DirectRepairTest {
 
   private final SimDisk disk = new SimDisk(new SimRng(1));
   private final PartitionLog log = PartitionLog.open(disk, "t-0", LogSettings.DEFAULT);
-  private final DirectTail.Source cache = TailCaches.fixed(disk, 512, 16).source(() -> true);
+  private final BufferedTail.Source cache = TailCaches.fixed(disk, 512, 16).source(() -> true);
 
   private ByteBuffer appendAndFlush() {
     ByteBuffer batch =
@@ -43,13 +43,13 @@ class DirectRepairTest {
     assertThat(log.repair().recordDamage(damage)).isTrue();
     Runnable repair = log.repair().prepareRepair(damage, first).orElseThrow();
 
-    log.beginDirect(cache);
+    log.beginBuffering(cache);
     appendAndFlush();
     repair.run();
     log.repair().markRepaired(damage);
     appendAndFlush();
 
-    assertThat(log.isDirect()).isTrue();
+    assertThat(log.isBuffering()).isTrue();
     assertThat(disk.durableFile(SEGMENT).orElseThrow().slice(0, first.remaining()))
         .isEqualTo(first);
   }

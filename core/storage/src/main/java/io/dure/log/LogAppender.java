@@ -6,7 +6,7 @@ import io.dure.log.format.BatchFormat;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.producer.ProducerTable;
-import io.dure.log.segment.DirectTail;
+import io.dure.log.segment.BufferedTail;
 import io.dure.log.segment.Segment;
 import io.dure.log.settings.LogSettings;
 import java.nio.ByteBuffer;
@@ -18,7 +18,7 @@ record LogAppender(
     LogState logState,
     RecoveryPointManager points,
     EpochRecorder epochRecorder,
-    Optional<DirectTail.Source> direct) {
+    Optional<BufferedTail.Source> direct) {
   /** See {@link PartitionLog#appendAsLeader}. */
   AppendInfo appendAsLeader(ByteBuffer batches, int epoch, long wallMs, AppendOrigin origin) {
     boolean appendTime = origin == AppendOrigin.LOCAL && logState.settings().appendTime();
@@ -65,7 +65,7 @@ record LogAppender(
     epochRecorder.beforeAppend(extended);
     if (direct.isPresent() && logState.damages.isEmpty()) {
       // A repair in progress writes to the file itself, so the tail's first block would be stale.
-      active.beginDirect(direct.get());
+      active.beginBuffering(direct.get());
     }
     active.append(bytes, logState.settings());
     logState.history(extended);

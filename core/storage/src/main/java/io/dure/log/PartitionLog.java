@@ -17,7 +17,7 @@ import io.dure.log.recovery.DamageQuarantine;
 import io.dure.log.recovery.LogRecovery;
 import io.dure.log.recovery.RecoveryPointFiles;
 import io.dure.log.segment.AbortedTxn;
-import io.dure.log.segment.DirectTail;
+import io.dure.log.segment.BufferedTail;
 import io.dure.log.segment.LogSlice;
 import io.dure.log.segment.Segment;
 import io.dure.log.segment.UncachedRange;
@@ -32,7 +32,7 @@ import java.util.function.LongSupplier;
  * The log of a partition: record batches in segments, with their leader epochs and producer state.
  * Confined to the partition's event loop, except for {@link FlushTicket#run}.
  *
- * <p>Appends write to the page cache or to a {@link DirectTail}; {@link #beginFlush} and {@link
+ * <p>Appends write to the page cache or to a {@link BufferedTail}; {@link #beginFlush} and {@link
  * #flushed} make them durable. Truncations ({@link #truncateTo}, {@link #resetTo}) block until they
  * are durable, because new records will reuse the offsets: if a power loss undid the truncation,
  * the log could contain a mix of old and new records.
@@ -48,7 +48,7 @@ public final class PartitionLog implements AutoCloseable {
   private final RecoveryPointManager points;
   private final PurgeGuard purgeGuard;
   private final EpochRecorder epochRecorder;
-  private Optional<DirectTail.Source> direct = Optional.empty();
+  private Optional<BufferedTail.Source> direct = Optional.empty();
   private Optional<String> incompleteReason;
 
   private PartitionLog(
@@ -284,20 +284,20 @@ public final class PartitionLog implements AutoCloseable {
     appends().append(span);
   }
 
-  /** Makes later appends bypass the page cache whenever {@code source} has memory for them. */
-  public void beginDirect(DirectTail.Source source) {
+  /** Holds later appends in this process whenever {@code source} has memory for them. */
+  public void beginBuffering(BufferedTail.Source source) {
     direct = Optional.of(source);
   }
 
-  /** Returns whether the last append bypassed the page cache. */
-  public boolean isDirect() {
-    return logState.active().isDirect();
+  /** Returns whether the last append went to a {@link BufferedTail}. */
+  public boolean isBuffering() {
+    return logState.active().isBuffering();
   }
 
   /** Returns to the page cache. All records survive a process crash when this method returns. */
-  public void endDirect() {
+  public void endBuffering() {
     direct = Optional.empty();
-    logState.active().endDirect();
+    logState.active().endBuffering();
   }
 
   /**

@@ -33,7 +33,7 @@ record SegmentTimes(LogState logState, long wallMs) {
     if (index < logState.segments.size() - 1) {
       return segment.summary().head(logState.settings()).modifiedMs();
     }
-    boolean awaitsWrite = segment.isDirect() && logState.flushedEnd() < logState.endOf(index);
+    boolean awaitsWrite = segment.isBuffering() && logState.flushedEnd() < logState.endOf(index);
     return awaitsWrite ? wallMs : logState.disk.modifiedMs(segment.path());
   }
 }

@@ -135,9 +135,9 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
     if (isJournaled != gathers) {
       gathers = isJournaled;
       if (gathers) {
-        log.beginDirect(context.tails().gathering());
+        log.beginBuffering(context.tails().gathering());
       } else {
-        endDirect();
+        endBuffering();
       }
     }
   }
@@ -152,7 +152,7 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
     permit.get().onAppended(records.sizeBytes(), needsPermit() && stopped.isEmpty());
     if (core.mode() instanceof Mode.Direct) {
       context.directRounds().onAppended(records.sizeBytes());
-      if (!log.isDirect() || !isPermitted()) {
+      if (!log.isBuffering() || !isPermitted()) {
         on(new DurabilityEvent.DirectRefused());
       }
     }
@@ -284,8 +284,8 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
       case DurabilityEffect.Flush _ -> beginFlush();
       case DurabilityEffect.FlushNow _ -> log.flushRecords();
       case DurabilityEffect.QueueFlush _ -> context.journaledLogs().add(this);
-      case DurabilityEffect.BeginDirect _ -> log.beginDirect(context.tails().source(this::isRead));
-      case DurabilityEffect.EndDirect _ -> endDirect();
+      case DurabilityEffect.BeginDirect _ -> log.beginBuffering(context.tails().source(this::isRead));
+      case DurabilityEffect.EndDirect _ -> endBuffering();
       case DurabilityEffect.WriteMark e -> writeMark(e.policy());
       case DurabilityEffect.RemoveMark _ ->
           changeMark(this::removeMark, new DurabilityEvent.MarkRemoved());
@@ -328,9 +328,9 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
     return appendsAsLeader || context.followersAreRead();
   }
 
-  private void endDirect() {
+  private void endBuffering() {
     try {
-      log.endDirect();
+      log.endBuffering();
     } catch (DiskException e) {
       if (e.isFull()) {
         throw e;

@@ -1,5 +1,6 @@
 package io.dure.runtime.settings;
 
+import io.dure.base.DiskFile;
 import io.dure.durability.DirectLimits;
 
 /**
@@ -18,6 +19,6 @@ public record DirectSettings(
 
   /** Returns the size of the writes in which journaled appends reach the page cache. */
   public int gatheredBytes() {
-    return Math.max(512, chunkBytes / 4);
+    return Math.max(DiskFile.SECTOR_BYTES, chunkBytes / 4);
   }
 }

@@ -3,7 +3,7 @@ package io.dure.runtime.tail;
 import io.dure.base.Check;
 import io.dure.base.Disk;
 import io.dure.base.DiskException;
-import io.dure.log.segment.DirectTail;
+import io.dure.log.segment.BufferedTail;
 import io.dure.log.segment.TailCachedFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
@@ -15,14 +15,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * A {@link DirectTail} in the memory of a {@link TailCache}. The event loop appends, the event loop
+ * A {@link BufferedTail} in the memory of a {@link TailCache}. The event loop appends, the event loop
  * or a flush thread writes, and any thread reads through the {@link CachedFile}.
  *
  * <p>Invariants: {@link #chunks} hold all bytes from the start of the block that contains {@code
  * written} to the end, and the file holds all bytes below {@code written}. Bytes in the chunks
  * never change, so they are written without holding {@link #memory}.
  */
-final class CachedTail implements DirectTail {
+final class CachedTail implements BufferedTail {
   /** The maximum size of one write, which limits how long {@link #stop} waits for the disk. */
   private static final int MAX_WRITE_CHUNKS = 8;
 

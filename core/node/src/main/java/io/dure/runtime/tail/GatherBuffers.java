@@ -1,21 +1,20 @@
 package io.dure.runtime.tail;
 
+import static io.dure.base.DiskFile.SECTOR_BYTES;
 import io.dure.base.DiskFile;
-import io.dure.log.segment.DirectTail;
+import io.dure.log.segment.BufferedTail;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /** The buffers of one event loop's {@link GatheredTail}s, allocated on demand. Thread-safe. */
-final class GatherBuffers implements DirectTail.Source {
+final class GatherBuffers implements BufferedTail.Source {
   /**
    * The second half of the memory is divided this much finer, so that it serves thousands of logs.
    */
   private static final int SMALL_DIVISOR = 8;
 
-  /** A kill can cut a batch where a buffer ends. Recovery accepts that only between sectors. */
-  private static final int SECTOR_BYTES = 512;
 
   private final long limitBytes;
   private final int bufferBytes;
@@ -30,7 +29,8 @@ final class GatherBuffers implements DirectTail.Source {
   }
 
   @Override
-  public synchronized Optional<DirectTail> begin(DiskFile file, long end) {
+  public synchronized Optional<BufferedTail> begin(DiskFile file, long end) {
+    // A kill can cut a batch where a buffer ends. Recovery accepts that only between sectors.
     int smallBytes = Math.ceilDiv(bufferBytes / SMALL_DIVISOR, SECTOR_BYTES) * SECTOR_BYTES;
     int nextBytes = allocatedBytes < limitBytes / 2 ? bufferBytes : smallBytes;
     if (free.isEmpty() && allocatedBytes + nextBytes <= limitBytes) {

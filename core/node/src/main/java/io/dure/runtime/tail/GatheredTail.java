@@ -2,7 +2,7 @@ package io.dure.runtime.tail;
 
 import io.dure.base.Check;
 import io.dure.base.DiskException;
-import io.dure.log.segment.DirectTail;
+import io.dure.log.segment.BufferedTail;
 import io.dure.log.segment.TailCachedFile;
 import java.io.IOException;
 import java.io.Reader;
@@ -19,7 +19,7 @@ import java.util.function.Function;
  * <p>Invariant: the file has the bytes below {@code written}, and the buffer has the next {@code
  * held} bytes.
  */
-final class GatheredTail implements DirectTail {
+final class GatheredTail implements BufferedTail {
   private final GatherBuffers buffers;
   private final CachedFile file;
   private final ByteBuffer buffer;

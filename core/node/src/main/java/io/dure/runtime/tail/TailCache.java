@@ -3,7 +3,7 @@ package io.dure.runtime.tail;
 import io.dure.base.Disk;
 import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
-import io.dure.log.segment.DirectTail;
+import io.dure.log.segment.BufferedTail;
 import io.dure.runtime.loop.AsyncWrites;
 import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.settings.DirectSettings;
@@ -81,7 +81,7 @@ public final class TailCache {
   }
 
   /** Returns the means for a journaled log to gather its appends. */
-  public DirectTail.Source gathering() {
+  public BufferedTail.Source gathering() {
     return gatherBuffers;
   }
 
@@ -121,11 +121,11 @@ public final class TailCache {
    * @param isRead whether consumers read this replica; evaluated at each append. The records of
    *     other replicas leave the cache as soon as they are written
    */
-  public DirectTail.Source source(BooleanSupplier isRead) {
+  public BufferedTail.Source source(BooleanSupplier isRead) {
     return (file, end) -> begin(file, end, isRead);
   }
 
-  private Optional<DirectTail> begin(DiskFile file, long end, BooleanSupplier isRead) {
+  private Optional<BufferedTail> begin(DiskFile file, long end, BooleanSupplier isRead) {
     List<ChunkPool.Unit> first = hasRoom() && disk.canOpenFiles() ? take(1) : List.of();
     if (first.isEmpty()) {
       return Optional.empty();

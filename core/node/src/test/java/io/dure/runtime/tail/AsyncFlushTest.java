@@ -10,7 +10,7 @@ import io.dure.base.Rng;
 import io.dure.log.FlushTicket;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchBuilder;
-import io.dure.log.segment.DirectTail;
+import io.dure.log.segment.BufferedTail;
 import io.dure.log.settings.LogSettings;
 import io.dure.runtime.loop.FlushQueue;
 import io.dure.sim.SimAsyncWrites;
@@ -35,10 +35,10 @@ class AsyncFlushTest {
   private final ArrayDeque<Runnable> inDevice = new ArrayDeque<>();
   private final List<Outcome> outcomes = new ArrayList<>();
   private boolean declines;
-  private final DirectTail.Source cache = newCache();
+  private final BufferedTail.Source cache = newCache();
   private final DiskFile file = disk.open("a");
 
-  private DirectTail.Source newCache() {
+  private BufferedTail.Source newCache() {
     FlushQueue device =
         (work, _, done) ->
             inDevice.add(() -> {
@@ -67,9 +67,9 @@ class AsyncFlushTest {
   }
 
   /** Returns a tail with 600 durable bytes, whose next 600 bytes are being written. */
-  private DirectTail tailWithWriteInProgress() {
+  private BufferedTail tailWithWriteInProgress() {
     disk.flushDirectory("");
-    DirectTail tail = cache.begin(file, 0).orElseThrow();
+    BufferedTail tail = cache.begin(file, 0).orElseThrow();
     tail.append(0, text("a", 600));
     tail.flush();
     tail.append(600, text("b", 600));
@@ -78,7 +78,7 @@ class AsyncFlushTest {
     return tail;
   }
 
-  private void flushAsync(DirectTail tail) {
+  private void flushAsync(BufferedTail tail) {
     tail.flushAsync(() -> outcomes.add(Outcome.DURABLE), () -> outcomes.add(Outcome.NEEDS_THREAD));
   }
 
@@ -92,7 +92,7 @@ class AsyncFlushTest {
 
   @Test
   void appendsDuringAWriteBecomeDurableWithTheNextOne() {
-    DirectTail tail = tailWithWriteInProgress();
+    BufferedTail tail = tailWithWriteInProgress();
     tail.append(1_200, text("c", 100));
     inDevice.remove().run();
     assertThat(outcomes).containsExactly(Outcome.DURABLE);
@@ -106,7 +106,7 @@ class AsyncFlushTest {
 
   @Test
   void earlierBytesThatAreNotFlushedNeedAThread() {
-    DirectTail tail = cache.begin(file, 0).orElseThrow();
+    BufferedTail tail = cache.begin(file, 0).orElseThrow();
     tail.append(0, text("a", 2_000));
     disk.failFlushAfter(0);
     assertThatThrownBy(tail::flush).isInstanceOf(DiskException.class);
@@ -117,7 +117,7 @@ class AsyncFlushTest {
 
   @Test
   void writeInProgressDoesNotOverwriteALaterChange() {
-    DirectTail tail = tailWithWriteInProgress();
+    BufferedTail tail = tailWithWriteInProgress();
     tail.write(1_100, text("x", 200));
     inDevice.remove().run();
     tail.flush();
@@ -126,7 +126,7 @@ class AsyncFlushTest {
 
   @Test
   void writeInProgressDoesNotOverwriteALaterFlush() {
-    DirectTail tail = tailWithWriteInProgress();
+    BufferedTail tail = tailWithWriteInProgress();
     tail.append(1_200, text("c", 600));
     tail.flush();
     inDevice.remove().run();
@@ -136,7 +136,7 @@ class AsyncFlushTest {
 
   @Test
   void failedWriteIsReportedAndNotRetried() {
-    DirectTail tail = tailWithWriteInProgress();
+    BufferedTail tail = tailWithWriteInProgress();
     disk.failFlushAfter(0);
     inDevice.remove().run();
     assertThat(outcomes).containsExactly(Outcome.NEEDS_THREAD);
@@ -145,7 +145,7 @@ class AsyncFlushTest {
 
   @Test
   void declinedWriteIsRepeatedByAThread() {
-    DirectTail tail = tailWithWriteInProgress();
+    BufferedTail tail = tailWithWriteInProgress();
     inDevice.remove().run();
     declines = true;
     tail.append(1_200, text("c", 600));
@@ -163,7 +163,7 @@ class AsyncFlushTest {
             disk,
             "t-0",
             Modified.of(LogSettings.DEFAULT).with(LogSettings::recordsEpochs, true).get());
-    log.beginDirect(cache);
+    log.beginBuffering(cache);
     FlushTicket first = append(log, 0);
     first.run();
     log.flushed(first);

@@ -4,7 +4,7 @@ import static io.dure.runtime.tail.TailCacheTest.content;
 import static io.dure.runtime.tail.TailCacheTest.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.log.segment.DirectTail;
+import io.dure.log.segment.BufferedTail;
 import io.dure.runtime.loop.AsyncWrites;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
@@ -21,7 +21,7 @@ class ChunkPoolTest {
   private final SimScheduler time = new SimScheduler();
   private long spareBytes = 1_000L * CHUNK;
   private final SimSpareMemory spare = new SimSpareMemory(REGION, () -> spareBytes);
-  private final DirectTail tail =
+  private final BufferedTail tail =
       TailCaches.of(disk, CHUNK, 8, AsyncWrites.NONE, spare, time)
           .source(() -> true)
           .begin(disk.open("a"), 0)

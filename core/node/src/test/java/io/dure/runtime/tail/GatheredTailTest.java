@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.DiskException;
-import io.dure.log.segment.DirectTail;
+import io.dure.log.segment.BufferedTail;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
 import java.io.ByteArrayOutputStream;
@@ -23,7 +23,7 @@ class GatheredTailTest {
   private final AtomicLong unwritten = new AtomicLong();
   private final GatherBuffers buffers =
       new GatherBuffers(BUFFER_BYTES, BUFFER_BYTES, unwritten::addAndGet);
-  private final DirectTail tail = buffers.begin(disk.open("log"), 0).orElseThrow();
+  private final BufferedTail tail = buffers.begin(disk.open("log"), 0).orElseThrow();
   private final Random random = new Random(1);
   private final ByteArrayOutputStream expected = new ByteArrayOutputStream();
 

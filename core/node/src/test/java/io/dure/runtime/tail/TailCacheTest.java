@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.base.StoredFile;
-import io.dure.log.segment.DirectTail;
+import io.dure.log.segment.BufferedTail;
 import io.dure.runtime.storage.FileDisk;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
@@ -43,14 +43,14 @@ class TailCacheTest {
     return bytes.flip();
   }
 
-  private DirectTail begin(String name, int existingBytes) {
+  private BufferedTail begin(String name, int existingBytes) {
     DiskFile file = disk.open(name);
     file.write(0, content(0, existingBytes));
     disk.flushDirectory("");
     return cache.source(() -> true).begin(file, existingBytes).orElseThrow();
   }
 
-  private static void append(DirectTail tail, long from, long to) {
+  private static void append(BufferedTail tail, long from, long to) {
     assertThat(tail.append(from, content(from, to))).isTrue();
   }
 
@@ -70,7 +70,7 @@ class TailCacheTest {
 
   @Test
   void stalledFileDoesNotBlockAppends() throws IOException {
-    DirectTail tail = begin("a", 0);
+    BufferedTail tail = begin("a", 0);
     append(tail, 0, 100);
     var written = ByteBuffer.allocate(100);
     try (ExecutorService loop = Executors.newSingleThreadExecutor();
@@ -93,7 +93,7 @@ class TailCacheTest {
 
   @Test
   void appendsReachTheFileWithTheFlushAndAreReadableBefore() {
-    DirectTail tail = begin("a", 700);
+    BufferedTail tail = begin("a", 700);
     append(tail, 700, 3_000);
     assertThat(disk.contents("a")).hasSize(700);
     assertThat(tail.size()).isEqualTo(3_000);
@@ -106,8 +106,8 @@ class TailCacheTest {
 
   @Test
   void appendsCountAsUnwrittenUntilTheyAreFlushedMovedOrDiscarded() {
-    DirectTail first = begin("a", 700);
-    DirectTail second = begin("b", 0);
+    BufferedTail first = begin("a", 700);
+    BufferedTail second = begin("b", 0);
     append(first, 700, 1_000);
     append(second, 0, 50);
     assertThat(cache.unwrittenBytes()).isEqualTo(350);
@@ -123,11 +123,11 @@ class TailCacheTest {
 
   @Test
   void bytesOfTwoDirectPeriodsStayInMemoryAroundThoseInThePageCache() {
-    DirectTail first = begin("a", 100);
+    BufferedTail first = begin("a", 100);
     append(first, 100, 1_500);
     DiskFile file = first.stop();
     file.write(1_500, content(1_500, 1_700));
-    DirectTail second = cache.source(() -> true).begin(file, 1_700).orElseThrow();
+    BufferedTail second = cache.source(() -> true).begin(file, 1_700).orElseThrow();
     append(second, 1_700, 3_000);
 
     assertThat(second.holds(100, 1_400)).isTrue();
@@ -139,7 +139,7 @@ class TailCacheTest {
 
   @Test
   void truncatedBytesAreNotReadFromMemory() {
-    DirectTail tail = begin("a", 0);
+    BufferedTail tail = begin("a", 0);
     append(tail, 0, 3_000);
     DiskFile file = tail.stop();
     file.resize(1_500);
@@ -149,10 +149,10 @@ class TailCacheTest {
 
   @Test
   void replicaWithoutConsumersDoesNotEvictTheRecordsOfOthers() {
-    DirectTail leader = begin("a", 0);
+    BufferedTail leader = begin("a", 0);
     append(leader, 0, 4 * CHUNK);
     leader.flush();
-    DirectTail follower = cache.source(() -> false).begin(disk.open("b"), 0).orElseThrow();
+    BufferedTail follower = cache.source(() -> false).begin(disk.open("b"), 0).orElseThrow();
     for (int end = 0; end < 20 * CHUNK; end += CHUNK) {
       append(follower, end, end + CHUNK);
       follower.flush();
@@ -163,7 +163,7 @@ class TailCacheTest {
 
   @Test
   void chunkIsNotReusedWhileItIsSent() throws IOException {
-    DirectTail tail = begin("a", 0);
+    BufferedTail tail = begin("a", 0);
     append(tail, 0, CHUNK);
     tail.flush();
     var written = ByteBuffer.allocate(CHUNK);
@@ -183,7 +183,7 @@ class TailCacheTest {
 
   @Test
   void lastBlockIsPaddedWithZerosAlthoughItsMemoryIsReused() {
-    DirectTail tail = begin("a", 0);
+    BufferedTail tail = begin("a", 0);
     for (int end = 0; end < 30_000; end += 333) {
       append(tail, end, end + 333);
       tail.flush();
@@ -193,7 +193,7 @@ class TailCacheTest {
 
   @Test
   void newestBytesAreReadFromMemoryAndOlderOnesFromTheFile() {
-    DirectTail tail = begin("a", 0);
+    BufferedTail tail = begin("a", 0);
     for (int end = 0; end < 20_000; end += 2_000) {
       append(tail, end, end + 2_000);
       tail.flush();
@@ -208,8 +208,8 @@ class TailCacheTest {
 
   @Test
   void unwrittenBytesAreNeverEvicted() {
-    DirectTail full = begin("a", 0);
-    DirectTail other = begin("b", 0);
+    BufferedTail full = begin("a", 0);
+    BufferedTail other = begin("b", 0);
     append(full, 0, 7 * CHUNK);
     assertThat(other.append(0, content(0, 2 * CHUNK))).isFalse();
     assertThat(read(full, 0, 7 * CHUNK)).isEqualTo(content(0, 7 * CHUNK));
@@ -221,8 +221,8 @@ class TailCacheTest {
   @Test
   void cacheLimitsTheNumberOfLogsAndReusesTheMemoryOfStoppedOnes() {
     for (int i = 0; i < 20; i++) {
-      DirectTail first = begin("a" + i, 0);
-      DirectTail second = begin("b" + i, 0);
+      BufferedTail first = begin("a" + i, 0);
+      BufferedTail second = begin("b" + i, 0);
       assertThat(cache.hasRoom()).isFalse();
       append(first, 0, 5 * CHUNK);
       first.stop();
@@ -233,7 +233,7 @@ class TailCacheTest {
 
   @Test
   void stopMovesUnwrittenBytesToThePageCache() {
-    DirectTail tail = begin("a", 10);
+    BufferedTail tail = begin("a", 10);
     append(tail, 10, 2_000);
     tail.stop();
     assertThat(tail.append(2_000, content(2_000, 2_001))).isFalse();
@@ -243,7 +243,7 @@ class TailCacheTest {
 
   @Test
   void overwrittenBytesAreNotRestoredFromMemory() {
-    DirectTail tail = begin("a", 100);
+    BufferedTail tail = begin("a", 100);
     append(tail, 100, 200);
     tail.write(50, ByteBuffer.allocate(1));
     tail.flush();
@@ -254,7 +254,7 @@ class TailCacheTest {
 
   @Test
   void failedWriteKeepsTheAppendsReadableUntilTheFileIsClosed() {
-    DirectTail tail = begin("a", 0);
+    BufferedTail tail = begin("a", 0);
     append(tail, 0, 2_000);
     disk.failWrites("a");
     assertThatThrownBy(tail::flush).isInstanceOf(DiskException.class);
@@ -274,7 +274,7 @@ class TailCacheTest {
         ExecutorService threads = Executors.newFixedThreadPool(2);
         DiskFile file = real.open("a")) {
       assumeTrue(real.directBlockBytes().isPresent(), "the file system supports direct I/O");
-      DirectTail.Source small = TailCaches.fixed(real, 64 << 10, 8).source(() -> true);
+      BufferedTail.Source small = TailCaches.fixed(real, 64 << 10, 8).source(() -> true);
       var current = new AtomicReference<>(small.begin(file, 0).orElseThrow());
       var end = new AtomicInteger();
       var done = new AtomicBoolean();

@@ -48,7 +48,7 @@ public final class ProducerReplay {
   }
 
   private static Source detached(Segment segment) {
-    segment.endDirect();
+    segment.endBuffering();
     int sizeBytes = segment.sizeBytes();
     return new Source(
         segment.base(),

@@ -1,5 +1,6 @@
 package io.dure.log.recovery;
 
+import static io.dure.base.DiskFile.SECTOR_BYTES;
 import io.dure.base.DiskFile;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.segment.DurableTruncation;
@@ -13,7 +14,6 @@ import java.util.zip.CRC32C;
  * batch was corrupted after it was flushed.
  */
 final class TornWrite {
-  private static final int SECTOR_BYTES = 512;
   private static final int CHUNK_BYTES = 64 << 10;
 
   private TornWrite() {}

@@ -35,7 +35,7 @@ public final class Segment {
   private Optional<DiskFile> file = Optional.empty();
 
   /** The view of the open file through which it is accessed while appends bypass the page cache. */
-  private Optional<DirectTail> tail = Optional.empty();
+  private Optional<BufferedTail> tail = Optional.empty();
 
   private boolean used;
   private final int version;
@@ -209,7 +209,7 @@ public final class Segment {
 
   /** Must only be called when no reader can hold a slice of the file. */
   public void closeFile() {
-    tail.ifPresentOrElse(DirectTail::close, () -> file.ifPresent(DiskFile::close));
+    tail.ifPresentOrElse(BufferedTail::close, () -> file.ifPresent(DiskFile::close));
     tail = Optional.empty();
     file = Optional.empty();
   }
@@ -222,7 +222,7 @@ public final class Segment {
         readCheck.onDirectAppend(sizeBytes + bytes.remaining());
       }
     } else {
-      endDirect();
+      endBuffering();
       long dataEnd = (long) sizeBytes + bytes.remaining();
       if (dataEnd > allocatedBytes) {
         growPast(dataEnd, settings);
@@ -237,21 +237,21 @@ public final class Segment {
     writeIndexesIfDue(settings);
   }
 
-  /** Makes appends bypass the page cache, unless the source has no memory for them. */
-  public void beginDirect(DirectTail.Source source) {
+  /** Holds later appends in this process, unless the source has no memory for them. */
+  public void beginBuffering(BufferedTail.Source source) {
     if (tail.isEmpty()) {
       tail = source.begin(file(), sizeBytes);
     }
   }
 
-  public boolean isDirect() {
+  public boolean isBuffering() {
     return tail.isPresent();
   }
 
   /**
    * Moves the appends that exist only in this process to the page cache, where later ones also go.
    */
-  public void endDirect() {
+  public void endBuffering() {
     if (tail.isPresent()) {
       file = Optional.of(tail.get().stop());
       tail = Optional.empty();
@@ -317,7 +317,7 @@ public final class Segment {
 
   /** Removes the preallocated space. */
   public void trim() {
-    endDirect();
+    endBuffering();
     if (hasSpare()) {
       file().resize(sizeBytes);
       allocatedBytes = sizeBytes;
@@ -362,7 +362,7 @@ public final class Segment {
    * #truncateFile} must be called before the next append.
    */
   public void truncateIndexes(long offset, int position, LogSettings settings) {
-    endDirect();
+    endBuffering();
     Indexes both =
         files.readWithIndexRetry(() -> {
           Indexes all = indexes.forRead(settings);
@@ -469,7 +469,7 @@ public final class Segment {
   /** Deletes the files. An open file stays readable until it is closed. */
   public void delete() {
     onChanged();
-    endDirect();
+    endBuffering();
     paths().forEach(files.remover()::remove);
   }
 
@@ -483,7 +483,7 @@ public final class Segment {
 
   /** Releases the open file, if any. The caller must close it. */
   public Optional<DiskFile> release() {
-    endDirect();
+    endBuffering();
     Optional<DiskFile> open = file;
     file = Optional.empty();
     return open;

@@ -19,7 +19,7 @@ public abstract class SegmentScan implements Load {
 
   private final Object purpose;
   private final int changes;
-  private final Optional<DiskFile> directTail;
+  private final Optional<DiskFile> bufferedTail;
   private Optional<BatchCursor> paused = Optional.empty();
 
   /**
@@ -30,7 +30,7 @@ public abstract class SegmentScan implements Load {
     this.sizeBytes = segment.sizeBytes();
     this.purpose = purpose;
     this.changes = segment.changes();
-    this.directTail = segment.isDirect() ? Optional.of(segment.file()) : Optional.empty();
+    this.bufferedTail = segment.isBuffering() ? Optional.of(segment.file()) : Optional.empty();
   }
 
   /** Returns a cursor before the first batch to visit. */
@@ -58,8 +58,8 @@ public abstract class SegmentScan implements Load {
 
   @Override
   public boolean step() {
-    if (directTail.isPresent()) {
-      return step(directTail.get());
+    if (bufferedTail.isPresent()) {
+      return step(bufferedTail.get());
     }
     try (DiskFile file = segment.openSeparately()) {
       return step(file);

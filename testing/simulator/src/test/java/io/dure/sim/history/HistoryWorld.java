@@ -145,7 +145,7 @@ final class HistoryWorld {
             run.wallMs(),
             topics.stream()
                 .flatMap(it -> it.currentLogs().stream())
-                .filter(log -> !log.isDirect() || !log.needsFlush())
+                .filter(log -> !log.isBuffering() || !log.needsFlush())
                 .toList());
     run.awaitNone(() -> topics.stream().flatMap(it -> it.overdue(pause).stream()).findFirst());
     // The checks that remove too much need time too.

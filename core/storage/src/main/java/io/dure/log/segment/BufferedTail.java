@@ -12,14 +12,14 @@ import java.util.Optional;
  * process finds the file in a state that a power loss could also have produced. {@link #write},
  * {@link #resize} and {@link #close} call {@link #stop} first.
  */
-public interface DirectTail extends TailCachedFile {
-  /** Starts direct writes to the files of one event loop. */
+public interface BufferedTail extends TailCachedFile {
+  /** Buffers the appends to the files of one event loop, for direct or for gathered writes. */
   interface Source {
     /**
      * Returns a view of {@code file} that accepts appends from {@code end}, or empty if no memory
      * is available. Until it is stopped, the file must be modified only through this view.
      */
-    Optional<DirectTail> begin(DiskFile file, long end);
+    Optional<BufferedTail> begin(DiskFile file, long end);
   }
 
   /**
