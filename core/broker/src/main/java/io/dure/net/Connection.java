@@ -174,7 +174,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
           .socketChannel()
           .setOption(
               StandardSocketOptions.SO_RCVBUF,
-              Math.max(NetSettings.MIN_RECEIVE_BYTES, inbound.settings().receiveBufferBytes()));
+              inbound.settings().receiveBufferBytes());
     }
   }
 

@@ -45,7 +45,7 @@ public record NetSettings(
   /**
    * A connection stalls if its buffer shrinks below the size of the segments that it has agreed to.
    */
-  static final int MIN_RECEIVE_BYTES = 100 << 10;
+  private static final int MIN_RECEIVE_BYTES = 100 << 10;
 
   /** The TLS handshake timeout. */
   public static final long HANDSHAKE_MS = 10_000;
@@ -86,6 +86,12 @@ public record NetSettings(
    * contain.
    */
   static final int PEER_FRAME_BYTES = 110 << 20;
+
+  public NetSettings {
+    if (receiveBufferBytes > 0) {
+      receiveBufferBytes = Math.max(MIN_RECEIVE_BYTES, receiveBufferBytes);
+    }
+  }
 
   /** Leaves the socket buffers to the operating system. */
   public NetSettings(

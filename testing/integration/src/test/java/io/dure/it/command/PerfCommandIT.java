@@ -86,4 +86,22 @@ class PerfCommandIT {
       process.waitFor();
     }
   }
+
+  @Test
+  void nothingIsWrittenToATopicThatTheUserMayNotDelete(@TempDir Path other) throws Exception {
+    try (var guarded =
+        ClusterFork.start(
+            1,
+            other,
+            "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "allow.everyone.if.no.acl.found=true",
+            "super.users=User:root")) {
+      DureProcess.run(guarded.bootstrap(), "", "acl", "add", "*", "--write", "dure-perf-*");
+
+      var run = DureProcess.run(guarded.bootstrap(), "", "perf", "--duration", "1s");
+
+      assertThat(run.status()).isOne();
+      assertThat(run.errors()).contains("nothing was written", "topic delete dure-perf-");
+    }
+  }
 }

@@ -193,10 +193,12 @@ class FailedReplicaTest {
   @Test
   @Tag("slow")
   void replicaCorruptAtTruncationPointReplicatesLogAgain() {
-    // A restart discards the positions of the appends, so the truncation must find its own.
+    // A restart discards the positions of the appends, so the truncation must find its own. The
+    // journal's replay would append them again unless the log is flushed first.
     assertCorruptLogIsReplicatedAgain(
         1,
         node -> {
+          cluster.runForMs(3_000);
           cluster.kill(node);
           cluster.start(node);
         });
