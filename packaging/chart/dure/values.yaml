@@ -1,10 +1,10 @@
-# docs/kubernetes.md describes these values. Unknown values are rejected.
+# docs/deploy/kubernetes.md describes these values. Unknown values are rejected.
 
 # The number of brokers. New brokers join and receive replicas automatically. Before reducing it, decommission the
 # brokers with the highest IDs: dure broker decommission ID
 replicas: 3
 
-# Enables TLS and client authentication (docs/security.md). Cannot be changed after installation.
+# Enables TLS and client authentication (docs/secure/overview.md). Cannot be changed after installation.
 secure: false
 
 # The number of brokers that initially form the cluster. Cannot be changed after installation.

@@ -1,4 +1,4 @@
-// Runs the nginx examples of docs/console-proxy.md with TLS, in front of two brokers. Requires nginx and openssl.
+// Runs the nginx examples of docs/operate/console-proxy.md with TLS, in front of two brokers. Requires nginx and openssl.
 
 import {execFileSync, spawn} from 'node:child_process';
 import fs from 'node:fs';
@@ -6,7 +6,7 @@ import net from 'node:net';
 import path from 'node:path';
 import {WITH_LOGIN, createTopic, logIn} from './proxy.test.mjs';
 
-const manual = fs.readFileSync('../../docs/console-proxy.md', 'utf8');
+const manual = fs.readFileSync('../../docs/operate/console-proxy.md', 'utf8');
 const [SINGLE, BALANCED] = [...manual.matchAll(/```nginx\n(.*?)```/gs)].map((block) => block[1]);
 
 async function freePort() {

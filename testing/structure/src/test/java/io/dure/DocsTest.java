@@ -254,6 +254,9 @@ class DocsTest {
   @Test
   void everySectionOfADesignPageNamesItsCode() {
     for (Path path : files("docs/design", ".md")) {
+      if (path.endsWith("formats.md")) {
+        continue; // its sections describe files
+      }
       var page = new Page(path, text(List.of(path)));
       assertThat(page.find(SECTION_WITHOUT_CODE, page.prose(), MatchResult::group)).isEmpty();
     }

@@ -48,7 +48,7 @@ record StartupLog(
     unprotectedAddresses.forEach(address ->
         log.warn(
             "any client that can reach {} can read, change and delete all data. To prevent"
-                + " this, start with --secure (docs/security.md) or listen on 127.0.0.1",
+                + " this, start with --secure (docs/secure/overview.md) or listen on 127.0.0.1",
             address));
   }
 

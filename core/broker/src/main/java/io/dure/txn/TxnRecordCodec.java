@@ -14,7 +14,7 @@ import java.util.TreeSet;
  * Encodes and decodes records in the format of Kafka's {@code __transaction_state}. Keys use
  * version 0; values are written in version 1 and read in versions 0 and 1. The last epoch is a
  * Dure-specific tagged field that Kafka ignores; its tag is far from the tags that Kafka uses. The
- * layout is described in docs/formats.md. Stateless.
+ * layout is described in docs/design/formats.md. Stateless.
  */
 public final class TxnRecordCodec {
   private static final short KEY_VERSION = 0;

@@ -12,9 +12,9 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Verifies that {@code docs/configuration.md} matches the setting declarations. */
+/** Verifies that {@code docs/reference/configuration.md} matches the setting declarations. */
 class ConfigurationPageTest {
-  private static final Path PAGE = Repository.file("docs/configuration.md");
+  private static final Path PAGE = Repository.file("docs/reference/configuration.md");
 
   private static final String INTRODUCTION =
       """
@@ -53,7 +53,7 @@ class ConfigurationPageTest {
       | `advertised.listeners` | An empty host means the machine's name. `0.0.0.0` is rejected. |
       | No `listeners` | The broker listens on 127.0.0.1:9092, whereas Kafka uses all interfaces. |
       | `controller.quorum.voters`, `process.roles` | The voters form a cluster, which the other brokers join. `cluster` and `join` take precedence. |
-      | `zookeeper.connect` | Starts a single broker. Rejected without `cluster` or `join` if the file [indicates several](containers.md#compose-files-for-kafka). |
+      | `zookeeper.connect` | Starts a single broker. Rejected without `cluster` or `join` if the file [indicates several](../deploy/containers.md#compose-files-for-kafka). |
       | `config.providers` | The environment, file and directory providers are supported. An unresolved reference is rejected. |
       | `java.security.auth.login.config`, also as a system property | Its `LISTENER.KafkaServer` or `KafkaServer` section applies to mechanisms without `sasl.jaas.config`. |
       | A size, count or interval out of range | The nearest valid value is used, with a warning. Invalid IDs, partition counts and replication factors are rejected. |

@@ -17,11 +17,11 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 
 /**
- * Verifies that {@code docs/protocol.md} lists the supported APIs. {@code ./dev docs} regenerates
+ * Verifies that {@code docs/reference/protocol.md} lists the supported APIs. {@code ./dev docs} regenerates
  * the page.
  */
 class ProtocolPageTest {
-  private static final Path PAGE = Repository.file("docs/protocol.md");
+  private static final Path PAGE = Repository.file("docs/reference/protocol.md");
 
   private static final String TEMPLATE =
       """
@@ -39,7 +39,7 @@ class ProtocolPageTest {
       A cluster created with `--secure` denies an anonymous client the operations for an authenticated user, whatever its ACLs.
 
       A *read* changes nothing. *Traffic* changes records, memberships, transactions or client metrics, and is not audited. Each
-      *change* is recorded in the [audit log](audit.md).
+      *change* is recorded in the [audit log](../secure/audit.md).
 
       ## Supported APIs
 
@@ -63,7 +63,7 @@ class ProtocolPageTest {
 
       ## Permissions for Dure's admin API
 
-      The `dure` command and the console use [an additional API](design/api.md#the-admin-api) for operations that Kafka does
+      The `dure` command and the console use [an additional API](../design/api.md#the-admin-api) for operations that Kafka does
       not have. Join tokens and CAs exist only in a cluster created with `--secure`.
 
       | Request | Required permissions | Effect |
@@ -78,7 +78,7 @@ class ProtocolPageTest {
       Files.writeString(PAGE, page);
     }
     assertThat(Files.readString(PAGE))
-        .as("docs/protocol.md (run ./dev docs to regenerate it)")
+        .as("docs/reference/protocol.md (run ./dev docs to regenerate it)")
         .isEqualTo(page);
   }
 

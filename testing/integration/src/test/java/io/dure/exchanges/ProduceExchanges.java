@@ -125,7 +125,7 @@ final class ProduceExchanges {
 
   /**
    * Sends a batch from an unknown producer. A new Dure leader accepts it only on a retry; see
-   * docs/differences.md.
+   * docs/reference/differences.md.
    */
   private void unknownProducer(int v, long id) {
     MemoryRecords records = Batch.of(1).by(new Writer(id, (short) 0, 4, false)).records();

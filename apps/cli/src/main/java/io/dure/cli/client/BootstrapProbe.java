@@ -94,7 +94,7 @@ final class BootstrapProbe {
     }
     if (closed.isPresent()) {
       throw new CommandException(
-          "%s%nThe broker's log shows the cause. To recover from a lockout, see docs/quotas.md.%s"
+          "%s%nThe broker's log shows the cause. To recover from a lockout, see docs/secure/quotas.md.%s"
               .formatted(
                   closed.get(),
                   LocalBrokers.adviceToUseOthers(settings.bootstrap())

@@ -39,7 +39,7 @@ import java.util.regex.Pattern;
 /**
  * Serves {@code /metrics}, the metrics of this broker in the Prometheus text format. They are
  * computed on request. The number of series is independent of partitions, and grows with the number
- * of topics and groups only up to a limit. See docs/monitoring.md for the list.
+ * of topics and groups only up to a limit. See docs/operate/monitoring.md for the list.
  */
 public final class MetricsPage implements Page {
   private static final int MAX_GROUPS = 200;

@@ -33,7 +33,7 @@ public final class Arguments {
         --data DIR       the data directory
         --cluster        the founding members, as HOST:PORT or ID@HOST:PORT; use the same list on each
         --join           join the running cluster that these brokers belong to
-        --secure         enable TLS, authentication and ACLs, and create the user admin; see docs/security.md
+        --secure         enable TLS, authentication and ACLs, and create the user admin; see docs/secure/overview.md
         --token          the token for joining a secure cluster, as printed by ./dure token, or a file containing it
         --console        the address of the web console, /metrics and /health
         --config FILE    read settings from a file, one key=value per line

@@ -112,7 +112,7 @@ public final class SecureSettings {
         throw new ConfigException(
             ("%s cannot be used in secure mode: the broker generates its own certificates"
                     + " (%s); to use your own certificates, omit --secure and --token and see"
-                    + " docs/tls.md")
+                    + " docs/secure/tls.md")
                 .formatted(key, directory.nodeCertificate()));
       }
     }

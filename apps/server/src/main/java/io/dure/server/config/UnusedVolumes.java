@@ -63,7 +63,7 @@ public final class UnusedVolumes {
       if (otherData.isPresent()) {
         warnings.add(
             ("%s contains a broker's data, but this broker uses %s. If Dure wrote that data, set"
-                    + " DURE_LOG_DIRS to its directory; if Kafka did, see docs/migrate.md")
+                    + " DURE_LOG_DIRS to its directory; if Kafka did, see docs/data/migrate.md")
                 .formatted(otherData.get(), data));
       } else if (!data.startsWith(volume) && !volume.startsWith(data) && !hasOtherUse) {
         warnings.add(

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Encodes and decodes the records of share groups, as described in {@code docs/formats.md}. The key
+ * Encodes and decodes the records of share groups, as described in {@code docs/design/formats.md}. The key
  * types are far above Kafka's, so that its tools and earlier releases skip them.
  */
 public final class ShareCodec {

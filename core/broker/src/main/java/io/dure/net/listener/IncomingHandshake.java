@@ -32,7 +32,7 @@ public final class IncomingHandshake implements SocketLoop.Channel {
       "this cluster requires TLS; start the new broker with a join token (--token; run "
           + DURE
           + " token on a broker of a cluster created with --secure to get one), or with"
-          + " certificates (docs/tls.md)";
+          + " certificates (docs/secure/tls.md)";
 
   private final Accepted accepted;
   private final SocketLoop sockets;

@@ -135,7 +135,7 @@ final class KnownRecords {
             || (record.state() == RecordState.BLOCKED && keepsBlocked));
   }
 
-  /** Writes the form that {@code docs/formats.md} describes. */
+  /** Writes the form that {@code docs/design/formats.md} describes. */
   void write(FieldWriter out) {
     out.varint(offsets.length);
     for (int i = 0; i < offsets.length; i++) {

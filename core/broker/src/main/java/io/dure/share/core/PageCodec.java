@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The stored forms of a page, as described in {@code docs/formats.md}. */
+/** The stored forms of a page, as described in {@code docs/design/formats.md}. */
 final class PageCodec {
   /**
    * The records of a stored page that are in effect.

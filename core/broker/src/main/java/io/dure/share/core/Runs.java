@@ -13,7 +13,7 @@ import java.util.zip.InflaterInputStream;
 
 /**
  * An immutable list of records in ascending order, as runs of consecutive offsets with the same
- * {@linkplain RecordCode code}. The bytes are described in {@code docs/formats.md}.
+ * {@linkplain RecordCode code}. The bytes are described in {@code docs/design/formats.md}.
  */
 final class Runs {
   static final Runs EMPTY = new Builder().build();

@@ -44,7 +44,7 @@ final class RestorePermissions {
               Permission.cluster(ALTER_CONFIGS)
                   .or(Permission.group(ALTER_CONFIGS))
                   .or(Permission.topic(DELETE))
-                  .when("[for settings and quotas](acls.md#backups)"));
+                  .when("[for settings and quotas](../secure/acls.md#backups)"));
 
   static final Permission TO_CANCEL = Permission.ADMINISTRATOR.and(Permission.topic(DELETE));
 

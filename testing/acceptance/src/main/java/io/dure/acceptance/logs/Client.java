@@ -29,7 +29,7 @@ enum Client {
 
   /**
    * Returns whether the client passes the entry to the application, although it should not. Each
-   * case also occurs with Apache Kafka, and is listed in docs/compatibility.md.
+   * case also occurs with Apache Kafka, and is listed in docs/reference/tested-clients.md.
    */
   boolean exposes(Entry entry) {
     return switch (this) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands of docs/tour.md in order, and checks the output that the page shows.
+ * Runs the commands of docs/start/tour.md in order, and checks the output that the page shows.
  *
  * <p>Each {@code sh} block contains one command, and a {@code text} block directly after it is the
  * command's output. Every line of that block except "..." must appear in the real output, apart
@@ -121,7 +121,7 @@ class TourIT {
   }
 
   private static List<Step> steps(String page) throws IOException {
-    return STEP.matcher(Files.readString(Repository.file("docs/" + page)))
+    return STEP.matcher(Files.readString(Repository.file("docs/start/" + page)))
         .results()
         .map(found -> new Step(found.group(1), found.group(2) == null ? "" : found.group(2)))
         .toList();

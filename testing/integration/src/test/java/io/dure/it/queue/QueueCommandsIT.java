@@ -48,7 +48,7 @@ class QueueCommandsIT {
 
   @Test
   void everyCommandOfTheManualSucceeds() throws Exception {
-    String page = Files.readString(Repository.file("docs/queues.md"));
+    String page = Files.readString(Repository.file("docs/develop/queues.md"));
     var output = new StringBuilder();
     for (String line :
         SHELL_BLOCK.matcher(page).results().flatMap(block -> block.group(1).lines()).toList()) {

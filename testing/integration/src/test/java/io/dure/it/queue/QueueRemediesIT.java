@@ -38,7 +38,7 @@ class QueueRemediesIT {
   }
 
   private void runTheManual() throws Exception {
-    String page = Files.readString(Repository.file("docs/queues.md"));
+    String page = Files.readString(Repository.file("docs/develop/queues.md"));
     String block =
         page.split("## Retry, skip or reject one record", 2)[1].split("```(sh)?\n", 3)[1];
     var output = new StringBuilder();

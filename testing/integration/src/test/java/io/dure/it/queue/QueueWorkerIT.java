@@ -68,7 +68,7 @@ class QueueWorkerIT {
 
   @Test
   void quickStartEndsWithAnEmptyPartition() throws Exception {
-    String page = Files.readString(Repository.file("docs/queues.md"));
+    String page = Files.readString(Repository.file("docs/develop/queues.md"));
     String quickStart = SHELL_BLOCK.matcher(page).results().findFirst().orElseThrow().group(1);
     assertThat(quickStart).contains("-p 3", "--to-end");
 

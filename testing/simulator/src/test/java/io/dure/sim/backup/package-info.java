@@ -1,4 +1,4 @@
-/** The simulation of backups and restores; see docs/simulator.md. */
+/** The simulation of backups and restores; see docs/contribute/simulator.md. */
 @NullMarked
 package io.dure.sim.backup;
 

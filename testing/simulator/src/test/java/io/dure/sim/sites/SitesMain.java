@@ -5,7 +5,7 @@ import io.dure.sim.SimCluster;
 import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
 
-/** Entry point of {@code ./dev sim --sites}: prints the table of {@code docs/sites.md}. */
+/** Entry point of {@code ./dev sim --sites}: prints the table of {@code docs/deploy/sites.md}. */
 public final class SitesMain {
   private static final int SEEDS = 25;
 
