@@ -24,7 +24,7 @@ final class HeapBudget {
       LOG.warn(
           "queued.max.request.bytes={} is more than a third of the heap ({} bytes), so"
               + " requests can exhaust the heap; remove the setting or increase the heap size"
-              + " (docs/deploy/sizing.md)",
+              + " (docs/reference/limits.md)",
           requestBytes,
           heapBytes);
     }

@@ -373,7 +373,7 @@ final class EnglishFindings {
           new FindingText(
               "Broker {broker} is using {percent}% of the {mib} MiB of heap reserved for"
                   + " {share}. Requests that need more are rejected ({rejections} since startup).",
-              "docs/deploy/sizing.md explains what uses the budget for {share}, and how to free it."
+              "docs/reference/limits.md explains what uses the budget for {share}, and how to free it."
                   + " Otherwise, increase the heap of every broker with -Xmx in DURE_JVM_OPTS.");
       case MEMORY_FILLED_BY ->
           new FindingText(
@@ -381,18 +381,18 @@ final class EnglishFindings {
                   + " application has {count} {count:ID|IDs} like \"{prefix}*\", using {kib} KiB.",
               "Make this application reuse its IDs. The broker removes abandoned IDs when it needs"
                   + " their memory, except groups with committed offsets and transactional IDs that were"
-                  + " reused within 15 minutes: see docs/deploy/sizing.md.");
+                  + " reused within 15 minutes: see docs/reference/limits.md.");
       case TOO_MANY_SEGMENTS ->
           new FindingText(
               "Broker {broker} has so many segments that it is using {percent}% of the {mib} MiB of heap reserved for {share}.",
-              "Increase segment.bytes and segment.ms of the topics with many small segments, or increase the heap with -Xmx in DURE_JVM_OPTS: see docs/deploy/sizing.md.");
+              "Increase segment.bytes and segment.ms of the topics with many small segments, or increase the heap with -Xmx in DURE_JVM_OPTS: see docs/reference/limits.md.");
       case MEMORY_BUSY ->
           new FindingText(
               "Broker {broker} is using {percent}% of the {mib} MiB of heap reserved for"
                   + " {share} ({rejections} {rejections:rejection|rejections} and {evictions}"
                   + " {evictions:eviction|evictions} since startup).",
               "The broker frees memory by delaying clients or evicting idle entries. If this"
-                  + " persists, increase its heap with -Xmx in DURE_JVM_OPTS: see docs/deploy/sizing.md.");
+                  + " persists, increase its heap with -Xmx in DURE_JVM_OPTS: see docs/reference/limits.md.");
       case COMPACTION_FAILED ->
           new FindingText(
               "Broker {broker} has stopped compacting {count} {count:partition|partitions} after"

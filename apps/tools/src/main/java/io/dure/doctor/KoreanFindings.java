@@ -332,14 +332,14 @@ final class KoreanFindings {
               "{broker}번 브로커가 {share}에 배정된 힙 {mib} MiB 중"
                   + " {percent}%를 사용합니다. 메모리가 더 필요한 요청은 거부됩니다(시작 후"
                   + " {rejections}건).",
-              "{share}에 배정된 메모리의 용도와 확보 방법은 docs/deploy/sizing.md를 참고하세요."
+              "{share}에 배정된 메모리의 용도와 확보 방법은 docs/reference/limits.md를 참고하세요."
                   + " 그래도 부족하면 DURE_JVM_OPTS의 -Xmx로 모든 브로커의 힙을 늘리세요.");
       case MEMORY_FILLED_BY ->
           new FindingText(
               "{broker}번 브로커의 코디네이터에서 {share}에 배정된 메모리가 거의 찼습니다."
                   + " 가장 큰 애플리케이션은 \"{prefix}*\" 형태의 ID {count}개로 {kib} KiB를 사용합니다.",
               "이 애플리케이션이 ID를 재사용하게 하세요. 메모리가 필요하면 브로커가 방치된 ID를 제거하지만,"
-                  + " 커밋된 오프셋이 있는 그룹과 15분 이내에 재사용된 트랜잭션 ID는 유지합니다. docs/deploy/sizing.md를 참고하세요.");
+                  + " 커밋된 오프셋이 있는 그룹과 15분 이내에 재사용된 트랜잭션 ID는 유지합니다. docs/reference/limits.md를 참고하세요.");
       case TOO_MANY_SEGMENTS ->
           new FindingText(
               "{broker}번 브로커의 세그먼트가 너무 많아 {share}에 배정된 힙 {mib} MiB 중 {percent}%를 사용합니다.",
@@ -351,7 +351,7 @@ final class KoreanFindings {
                   + " {evictions}건).",
               "브로커가 클라이언트를 대기시키거나 유휴 항목을 제거해 공간을 확보합니다. 이 상태가"
                   + " 계속되면 DURE_JVM_OPTS의 -Xmx로 힙을 늘리세요."
-                  + " docs/deploy/sizing.md를 참고하세요.");
+                  + " docs/reference/limits.md를 참고하세요.");
       case COMPACTION_FAILED ->
           new FindingText(
               "{broker}번 브로커가 디스크 오류로 파티션 {count}개의 컴팩션을 중단했습니다. 밀린 양은 {mib} MiB입니다.",

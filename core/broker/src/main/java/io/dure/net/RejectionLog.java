@@ -54,7 +54,7 @@ public final class RejectionLog {
   void overloaded(InetAddress client, Overload kind, String detail) {
     if (tryAcquire(List.of(client, kind), clock.nowMs())) {
       log.warn(
-          "closing a connection from {}: {}. {} (docs/deploy/sizing.md)",
+          "closing a connection from {}: {}. {} (docs/reference/limits.md)",
           client.getHostAddress(),
           detail,
           kind.advice());

@@ -48,7 +48,7 @@ public enum Budget {
 
   /** Returns what an operator can do if the budget is exhausted. */
   public String advice() {
-    return advice + ", or increase the heap size of all brokers (docs/deploy/sizing.md).";
+    return advice + ", or increase the heap size of all brokers (docs/reference/limits.md).";
   }
 
   /** Returns the name used in metrics and messages, such as {@code fetch_sessions}. */

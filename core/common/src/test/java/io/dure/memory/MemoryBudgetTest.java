@@ -43,7 +43,7 @@ class MemoryBudgetTest {
   @ParameterizedTest
   @EnumSource(Budget.class)
   void budgetIsDocumentedWithItsPercentage(Budget budget) throws IOException {
-    assertThat(Files.readString(Repository.file("docs/deploy/sizing.md")))
+    assertThat(Files.readString(Repository.file("docs/reference/limits.md")))
         .contains("| `%s` | %d %% |".formatted(budget.label(), budget.percent));
   }
 

@@ -230,7 +230,7 @@ public final class CoordinatorHost<C, A> {
   private void onOutOfMemory() {
     LOG.error(
         "the coordinator for {} is unavailable because its stored state needs more than {} KiB,"
-            + " which do not fit into the heap; increase the heap size (docs/deploy/sizing.md)",
+            + " which do not fit into the heap; increase the heap size (docs/reference/limits.md)",
         partition,
         neededBytes >> 10);
     memory.countRejection("a coordinator");

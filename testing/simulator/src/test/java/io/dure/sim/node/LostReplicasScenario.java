@@ -17,7 +17,7 @@ import java.util.TreeSet;
 
 /**
  * Destroys some replicas of a partition, often so many that the others cannot elect a leader. A
- * simulated operator then follows the procedure for lost replicas in docs/operate/failures.md. This happens
+ * simulated operator then follows the procedure for lost replicas in docs/operate/lost-majority.md. This happens
  * in a third of the runs, after all other faults have ended.
  */
 final class LostReplicasScenario {

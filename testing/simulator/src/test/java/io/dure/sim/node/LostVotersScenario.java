@@ -21,7 +21,7 @@ import java.util.UUID;
 /**
  * Destroys the disks of a majority of the metadata voters while topics are created, deleted and
  * reassigned. A simulated operator then follows the procedure for a lost metadata quorum in
- * docs/operate/failures.md, and repeats any step that a power loss interrupts. This happens in a fifth of
+ * docs/operate/lost-majority.md, and repeats any step that a power loss interrupts. This happens in a fifth of
  * the runs, after all other faults have ended.
  */
 final class LostVotersScenario {
