@@ -337,7 +337,9 @@ public record ApiHandlers(
     Permission manual = cluster(ALTER).or(topic(WRITE, CREATE, DELETE));
     Permission alterSettings =
         onSettings(ALTER_CONFIGS)
-            .and(manual.when("[some settings](../secure/acls.md#settings-that-make-the-broker-act)"));
+            .and(
+                manual.when(
+                    "[some settings](../secure/acls.md#settings-that-make-the-broker-act)"));
     var reloads = new StoreReloads(cluster.self(), broker.tlsStores(), broker.blocking());
     var targets = new DeadLetterTargets(cluster);
     table

@@ -172,9 +172,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
       isReceiveBufferFixed = true;
       transport
           .socketChannel()
-          .setOption(
-              StandardSocketOptions.SO_RCVBUF,
-              inbound.settings().receiveBufferBytes());
+          .setOption(StandardSocketOptions.SO_RCVBUF, inbound.settings().receiveBufferBytes());
     }
   }
 

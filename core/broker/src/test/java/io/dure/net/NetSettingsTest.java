@@ -1,8 +1,10 @@
 package io.dure.net;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 class NetSettingsTest {
   @ParameterizedTest
   @CsvSource({"-1, -1", "0, 0", "1, 102400", "65536, 102400", "1048576, 1048576"})

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Encodes and decodes the records of share groups, as described in {@code docs/design/formats.md}. The key
- * types are far above Kafka's, so that its tools and earlier releases skip them.
+ * Encodes and decodes the records of share groups, as described in {@code docs/design/formats.md}.
+ * The key types are far above Kafka's, so that its tools and earlier releases skip them.
  */
 public final class ShareCodec {
   private static final short GROUP = 10_000;

@@ -284,7 +284,8 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
       case DurabilityEffect.Flush _ -> beginFlush();
       case DurabilityEffect.FlushNow _ -> log.flushRecords();
       case DurabilityEffect.QueueFlush _ -> context.journaledLogs().add(this);
-      case DurabilityEffect.BeginDirect _ -> log.beginBuffering(context.tails().source(this::isRead));
+      case DurabilityEffect.BeginDirect _ ->
+          log.beginBuffering(context.tails().source(this::isRead));
       case DurabilityEffect.EndDirect _ -> endBuffering();
       case DurabilityEffect.WriteMark e -> writeMark(e.policy());
       case DurabilityEffect.RemoveMark _ ->

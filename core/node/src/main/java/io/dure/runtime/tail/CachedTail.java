@@ -15,8 +15,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * A {@link BufferedTail} in the memory of a {@link TailCache}. The event loop appends, the event loop
- * or a flush thread writes, and any thread reads through the {@link CachedFile}.
+ * A {@link BufferedTail} in the memory of a {@link TailCache}. The event loop appends, the event
+ * loop or a flush thread writes, and any thread reads through the {@link CachedFile}.
  *
  * <p>Invariants: {@link #chunks} hold all bytes from the start of the block that contains {@code
  * written} to the end, and the file holds all bytes below {@code written}. Bytes in the chunks

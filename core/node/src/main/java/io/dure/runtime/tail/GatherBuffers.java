@@ -1,6 +1,7 @@
 package io.dure.runtime.tail;
 
 import static io.dure.base.DiskFile.SECTOR_BYTES;
+
 import io.dure.base.DiskFile;
 import io.dure.log.segment.BufferedTail;
 import java.nio.ByteBuffer;
@@ -14,7 +15,6 @@ final class GatherBuffers implements BufferedTail.Source {
    * The second half of the memory is divided this much finer, so that it serves thousands of logs.
    */
   private static final int SMALL_DIVISOR = 8;
-
 
   private final long limitBytes;
   private final int bufferBytes;

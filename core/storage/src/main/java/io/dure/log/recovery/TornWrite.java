@@ -1,6 +1,7 @@
 package io.dure.log.recovery;
 
 import static io.dure.base.DiskFile.SECTOR_BYTES;
+
 import io.dure.base.DiskFile;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.segment.DurableTruncation;

@@ -17,8 +17,8 @@ import java.util.TreeSet;
 
 /**
  * Destroys some replicas of a partition, often so many that the others cannot elect a leader. A
- * simulated operator then follows the procedure for lost replicas in docs/operate/lost-majority.md. This happens
- * in a third of the runs, after all other faults have ended.
+ * simulated operator then follows the procedure for lost replicas in docs/operate/lost-majority.md.
+ * This happens in a third of the runs, after all other faults have ended.
  */
 final class LostReplicasScenario {
   /** Three intervals of the scrubber. */

@@ -21,8 +21,8 @@ import java.util.UUID;
 /**
  * Destroys the disks of a majority of the metadata voters while topics are created, deleted and
  * reassigned. A simulated operator then follows the procedure for a lost metadata quorum in
- * docs/operate/lost-majority.md, and repeats any step that a power loss interrupts. This happens in a fifth of
- * the runs, after all other faults have ended.
+ * docs/operate/lost-majority.md, and repeats any step that a power loss interrupts. This happens in
+ * a fifth of the runs, after all other faults have ended.
  */
 final class LostVotersScenario {
   private static final int MAX_STEPS_BEFORE_POWER_LOSS = 12;
