@@ -2,11 +2,9 @@ package io.dure.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.Repository;
+import io.dure.base.GeneratedPage;
 import io.dure.config.Setting.Trait;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -14,7 +12,6 @@ import org.junit.jupiter.api.Test;
 
 /** Verifies that {@code docs/reference/configuration.md} matches the setting declarations. */
 class ConfigurationPageTest {
-  private static final Path PAGE = Repository.file("docs/reference/configuration.md");
 
   private static final String INTRODUCTION =
       """
@@ -65,11 +62,7 @@ class ConfigurationPageTest {
 
   @Test
   void pageMatchesDeclarations() throws IOException {
-    String page = page();
-    if (Boolean.getBoolean("docs.rewrite")) {
-      Files.writeString(PAGE, page);
-    }
-    assertThat(Files.readString(PAGE)).as("run ./dev docs to regenerate the page").isEqualTo(page);
+    GeneratedPage.check("docs/reference/configuration.md", page());
   }
 
   @Test

@@ -2,14 +2,11 @@ package io.dure.conformance;
 
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toMap;
-import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.Repository;
+import io.dure.base.GeneratedPage;
 import io.dure.broker.PermissionsTable;
 import io.dure.wire.Apis;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
 import org.apache.kafka.common.message.ApiMessageType.ListenerType;
@@ -17,11 +14,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 
 /**
- * Verifies that {@code docs/reference/protocol.md} lists the supported APIs. {@code ./dev docs} regenerates
- * the page.
+ * Verifies that {@code docs/reference/protocol.md} lists the supported APIs. {@code ./dev docs}
+ * regenerates the page.
  */
 class ProtocolPageTest {
-  private static final Path PAGE = Repository.file("docs/reference/protocol.md");
 
   private static final String TEMPLATE =
       """
@@ -73,13 +69,7 @@ class ProtocolPageTest {
 
   @Test
   void pageIsUpToDate() throws IOException {
-    String page = page();
-    if (Boolean.getBoolean("docs.rewrite")) {
-      Files.writeString(PAGE, page);
-    }
-    assertThat(Files.readString(PAGE))
-        .as("docs/reference/protocol.md (run ./dev docs to regenerate it)")
-        .isEqualTo(page);
+    GeneratedPage.check("docs/reference/protocol.md", page());
   }
 
   private static String page() {
