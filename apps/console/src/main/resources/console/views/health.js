@@ -34,7 +34,7 @@ export function summary(state) {
 export const findingOf = f => [
   h('span', {class: 'pill ' + KIND[f.severity]}, t(f.severity)),
   h('b', {}, f[currentLanguage()].what),
-  h('p', {class: 'soft'}, f[currentLanguage()].remedy),
+  h('p', {class: 'soft'}, f[currentLanguage()].remedy, f.procedure && h('code', {class: 'procedure'}, f.procedure)),
 ];
 
 export const findingList = findings => findings.map(f => h('div', {class: 'finding'}, findingOf(f)));

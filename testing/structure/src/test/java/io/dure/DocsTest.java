@@ -74,7 +74,7 @@ class DocsTest {
 
   private static final Pattern FENCED = Pattern.compile("(?ms)^```.*?^```");
   private static final Pattern SPAN = Pattern.compile("`([^`]+)`");
-  private static final Pattern COMMAND = Pattern.compile("\\./(?:dure|dev)(?: (?!#)[^\\s`]+)*");
+  private static final Pattern COMMAND = Pattern.compile("\\./(?:dure|dev)(?: (?![#|])[^\\s`]+)*");
   private static final Pattern SETTING =
       Pattern.compile("([a-z][a-z0-9-]*(?:\\.[a-z0-9-]+)+)(?:=.*)?");
   private static final Pattern FILE_NAME =
@@ -87,6 +87,7 @@ class DocsTest {
           "((?:src|core|features|apps|testing|parent|docs|packaging|scripts|\\.ci|\\.github)"
               + "/(?![\\w/-]*target\\b)[\\w./-]*)");
   private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
+  private static final Pattern PAGE_PATH = Pattern.compile("docs/[\\w/.-]+\\.md(?:#[\\w-]+)?");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ +(.*)$");
   private static final Pattern SECTION_WITHOUT_CODE =
       Pattern.compile("(?m)^##+ .*$(?!\\n\\n\\*Code: )");
@@ -186,7 +187,9 @@ class DocsTest {
      * command without {@code ./dure}, and the other cells contain its options.
      */
     List<Word> commands() {
-      List<Word> found = new ArrayList<>(find(COMMAND, text, MatchResult::group));
+      // The messages on this page have commands within their sentences.
+      String checked = path.endsWith("findings.md") ? "" : text;
+      List<Word> found = new ArrayList<>(find(COMMAND, checked, MatchResult::group));
       boolean ofCommands = false;
       String[] lines = prose().split("\n", -1);
       for (int i = 0; i < lines.length; i++) {
@@ -234,6 +237,20 @@ class DocsTest {
   void filesAndLinksExist() {
     assertNone(DocsTest::wrongFiles);
     assertNone(DocsTest::wrongLinks);
+  }
+
+  @Test
+  void pagesThatMessagesAndPackagesNameExist() {
+    String sources = MAIN + DEV + text(files("packaging", "")) + text(files("docs/monitoring", ""));
+    String links =
+        PAGE_PATH
+            .matcher(sources)
+            .results()
+            .map(found -> "[page](" + found.group() + ")")
+            .collect(Collectors.joining("\n"));
+
+    assertThat(links).contains("troubleshooting.md#");
+    assertThat(wrongLinks(new Page(Path.of("sources"), links))).isEmpty();
   }
 
   @Test
@@ -309,7 +326,14 @@ class DocsTest {
 
   private static void assertNone(Function<Page, List<String>> wrong) {
     Stream<Path> top =
-        Stream.of("README.md", "README.ko.md", "CONTRIBUTING.md", "ARCHITECTURE.md").map(Path::of);
+        Stream.of(
+                "README.md",
+                "README.ko.md",
+                "CONTRIBUTING.md",
+                "ARCHITECTURE.md",
+                "CHANGELOG.md",
+                "SECURITY.md")
+            .map(Path::of);
     List<String> found =
         Stream.of(top, files("docs", ".md").stream(), moduleReadmes())
             .flatMap(pages -> pages)

@@ -23,6 +23,7 @@ import io.dure.doctor.Finding.Severity;
 import io.dure.doctor.FindingTexts;
 import io.dure.doctor.Observations;
 import io.dure.doctor.Observations.Reachability;
+import io.dure.doctor.Procedures;
 import io.dure.rpc.AdminRequest.RunCheckup;
 import io.dure.text.Json;
 import java.io.IOException;
@@ -328,8 +329,12 @@ public final class DoctorCommand implements Callable<Integer> {
           terminalOutput.style(ink(finding), findingTexts.urgency(finding.severity()))
               + "  "
               + findingTexts.description(finding));
+      String indent = " ".repeat(findingTexts == FindingTexts.KOREAN ? 6 : 10);
+      terminalOutput.line(indent + findingTexts.remedy(finding));
       terminalOutput.line(
-          " ".repeat(findingTexts == FindingTexts.KOREAN ? 6 : 10) + findingTexts.remedy(finding));
+          indent
+              + terminalOutput.style(
+                  Style.DIM, finding.code() + ": " + Procedures.of(finding.code())));
     }
   }
 
@@ -347,6 +352,7 @@ public final class DoctorCommand implements Callable<Integer> {
         "severity", finding.severity().name(),
         "what", findingTexts.description(finding),
         "remedy", findingTexts.remedy(finding),
+        "procedure", Procedures.of(finding.code()),
         "facts", finding.facts());
   }
 }

@@ -13,6 +13,7 @@ import io.dure.doctor.Checkup;
 import io.dure.doctor.Finding;
 import io.dure.doctor.FindingTexts;
 import io.dure.doctor.Observations.Reachability;
+import io.dure.doctor.Procedures;
 import io.dure.metadata.BrokerImage;
 import io.dure.model.BackupHealth;
 import io.dure.model.BackupStatus;
@@ -76,14 +77,15 @@ final class FindingsApi {
         this(texts.description(finding), texts.remedy(finding));
       }
     }
-    record Row(String code, String severity, Text en, Text ko) {}
+    record Row(String code, String severity, Text en, Text ko, String procedure) {}
     return findings.stream()
         .map(it ->
             new Row(
                 it.code().name(),
                 it.severity().name(),
                 new Text(FindingTexts.ENGLISH, it),
-                new Text(FindingTexts.KOREAN, it)))
+                new Text(FindingTexts.KOREAN, it),
+                Procedures.of(it.code())))
         .toList();
   }
 
