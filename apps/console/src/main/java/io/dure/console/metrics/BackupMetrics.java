@@ -18,10 +18,16 @@ final class BackupMetrics {
   static void add(Series page, BackupStatus status) {
     boolean fails = status.problem().or(status::expiryProblem).isPresent();
     if (status.url().isPresent()) {
-      page.gauge("dure_backup_interval_seconds", "Time between points", status.intervalMs() / 1e3);
+      page.gauge(
+          "dure_backup_interval_seconds",
+          "Interval between restore points",
+          status.intervalMs() / 1e3);
     }
     if (fails || status.newest().isPresent()) {
-      page.gauge("dure_backup_failing", "1 if points cannot be taken or expired", fails ? 1 : 0);
+      page.gauge(
+          "dure_backup_failing",
+          "1 if the last attempt to take or expire a restore point failed",
+          fails ? 1 : 0);
     }
     status
         .newest()
@@ -29,11 +35,16 @@ final class BackupMetrics {
           double age = BackupCheck.ageMs(status).orElseThrow() / 1e3;
           page.gauge("dure_backup_point_age_seconds", "Age of the newest restore point", age);
           page.gauge(
-              "dure_backup_point_timestamp_seconds", "Time of that point", it.timeMs() / 1e3);
-          page.gauge("dure_backup_hold_seconds", "Time that it held commits", it.holdMs() / 1e3);
+              "dure_backup_point_timestamp_seconds",
+              "Time of the newest restore point",
+              it.timeMs() / 1e3);
+          page.gauge(
+              "dure_backup_hold_seconds",
+              "Time for which the newest restore point held commits",
+              it.holdMs() / 1e3);
           page.gauge(
               "dure_backup_unavailable_topics",
-              "Unavailable topics that it omits",
+              "Topics that the newest restore point omits for lack of a leader or a quorum",
               it.unavailableTopics());
         });
     status.health().ifPresent(it -> addHealth(page, status, it));
@@ -50,7 +61,9 @@ final class BackupMetrics {
           page.gauge(
               "dure_restore_offsets", "Offsets that the running restore needs", it.offsets());
           page.gauge(
-              "dure_restore_copied_offsets", "Offsets that it has copied", it.copiedOffsets());
+              "dure_restore_copied_offsets",
+              "Offsets that the running restore has copied",
+              it.copiedOffsets());
         });
   }
 
@@ -59,13 +72,18 @@ final class BackupMetrics {
     boolean isChecked = health.checkedMs().isPresent();
     if (isChecked) {
       double age = BackupCheck.checkAgeMs(status).orElseThrow() / 1e3;
-      page.gauge("dure_backup_check_age_seconds", "Age of the last check of the objects", age);
+      page.gauge(
+          "dure_backup_check_age_seconds",
+          "Age of the last complete check for missing objects",
+          age);
       page.gauge(
           "dure_backup_check_timestamp_seconds",
-          "Time of that check",
+          "Time of the last complete check for missing objects",
           health.checkedMs().get() / 1e3);
       page.gauge(
-          "dure_backup_missing_points", "Points that have disappeared", health.missingPoints());
+          "dure_backup_missing_points",
+          "Restore points that have disappeared although the cluster has not deleted them",
+          health.missingPoints());
     }
     if (isChecked || health.checkProblem().isPresent()) {
       int failing = health.checkProblem().isPresent() ? 1 : 0;
@@ -74,17 +92,20 @@ final class BackupMetrics {
     if (isChecked || health.damagedRanges() > 0) {
       page.gauge(
           "dure_backup_damaged_ranges",
-          "Ranges of offsets with lost objects",
+          "Ranges of offsets with missing or damaged objects, until they are repaired or accepted",
           health.damagedRanges());
     }
     if (isChecked || health.unreadableRanges() > 0) {
       page.gauge(
           "dure_backup_unreadable_ranges",
-          "Those that consumers cannot read",
+          "Damaged ranges of offsets that consumers cannot read",
           health.unreadableRanges());
     }
     long bytes = health.otherLocations().stream().mapToLong(BackupHealth.Location::bytes).sum();
-    page.gauge("dure_backup_other_location_bytes", "Bytes still read from other backups", bytes);
+    page.gauge(
+        "dure_backup_other_location_bytes",
+        "Size of the tiered records that depend on another location than backup.url",
+        bytes);
     page.gauge(
         "dure_backup_pending_purges",
         "Purged topics that still have objects",
@@ -104,13 +125,23 @@ final class BackupMetrics {
 
   private static void addTiers(Series page, List<TierUsage> led) {
     TierUsage total = TierUsage.total(led);
-    page.gauge("dure_tiered_local_bytes", "Size of led tiered logs on disk", total.localBytes());
-    page.gauge("dure_tiered_remote_bytes", "Their size in the bucket", total.remoteBytes());
+    page.gauge(
+        "dure_tiered_local_bytes", "Size of the tiered partitions on the disk", total.localBytes());
+    page.gauge(
+        "dure_tiered_remote_bytes",
+        "Size of the tiered partitions in the object store",
+        total.remoteBytes());
     // One partition of unknown age must not hide the others from an alert.
     long lagMs = led.stream().mapToLong(it -> it.uploadLagMs().orElse(0L)).max().orElse(0);
     double lagSeconds = lagMs == 0 && total.uploadLagMs().isEmpty() ? Double.NaN : lagMs / 1e3;
-    page.gauge("dure_tiered_upload_lag_seconds", "Oldest record not yet uploaded", lagSeconds);
+    page.gauge(
+        "dure_tiered_upload_lag_seconds",
+        "Age of the oldest record that is not uploaded; NaN if its timestamp is missing or in the future",
+        lagSeconds);
     long failing = led.stream().filter(it -> it.problem().isPresent()).count();
-    page.gauge("dure_tiered_failing_partitions", "Those with a recent failure", failing);
+    page.gauge(
+        "dure_tiered_failing_partitions",
+        "Partitions whose remote records could not be verified, expired or read in the last minute",
+        failing);
   }
 }

@@ -39,7 +39,7 @@ import java.util.regex.Pattern;
 /**
  * Serves {@code /metrics}, the metrics of this broker in the Prometheus text format. They are
  * computed on request. The number of series is independent of partitions, and grows with the number
- * of topics and groups only up to a limit. See docs/operate/monitoring.md for the list.
+ * of topics and groups only up to a limit. See docs/reference/metrics.md for the list.
  */
 public final class MetricsPage implements Page {
   private static final int MAX_GROUPS = 200;
@@ -66,7 +66,7 @@ public final class MetricsPage implements Page {
     requests(page, nodeView.metrics());
     page.throttled(
         "dure_throttled_seconds",
-        "Time that clients were throttled by quotas",
+        "Time that a client was throttled by a quota, summed across its connections",
         nodeView.throttled());
     page.gauge(
         "dure_ready",
@@ -104,7 +104,7 @@ public final class MetricsPage implements Page {
         nodeMetrics.recordBytes());
     page.counter(
         "dure_fetched_bytes",
-        "Bytes of record batches fetched by consumers",
+        "Bytes of record batches fetched by consumers and share consumers",
         nodeMetrics.readBytes());
     page.counter(
         "dure_appends_refused", "Producer batches that were rejected", nodeMetrics.rejected());
@@ -195,7 +195,7 @@ public final class MetricsPage implements Page {
         "dure_partitions_followed", "Partitions for which this broker is a follower", followed);
     page.gauge(
         "dure_partitions_offline",
-        "Partitions in the cluster without a leader, as seen by this broker",
+        "Partitions in the cluster without a leader; without a controller, also those whose leader is unreachable",
         offline);
     page.gauge(
         "dure_partitions_under_replicated",
@@ -277,7 +277,7 @@ public final class MetricsPage implements Page {
                 (endsMs - nodeView.wallMs()) / 1e3));
     page.gauge(
         "dure_replicas_failed",
-        "Replicas on this broker that are offline because of a disk failure",
+        "Replicas on this broker that are offline or incomplete after a disk failure",
         nodeView.failures().size());
     page.gauge(
         "dure_logs_bytes",
