@@ -128,7 +128,7 @@ manual_page() {
   printf '.TH DURE 1 "" "Dure %s"\n.SH NAME\ndure \\- a Kafka-compatible broker cluster\n' "$(version)"
   printf '.SH SYNOPSIS\n.B dure\n.I COMMAND\n[\\fIOPTION\\fR ...]\n.SH COMMANDS\n'
   "$dure" help | roff
-  for command in $("$dure" help | sed -n '/^Commands:/,$s/^  \([a-z][a-z-]*\) .*/\1/p' | grep -v '^help$'); do
+  for command in $("$dure" help | sed -n '/^Start:/,$s/^  \([a-z][a-z-]*\) .*/\1/p' | grep -v '^help$'); do
     printf '.SH DURE %s\n' "${command^^}"
     "$dure" "$command" --help | roff
   done

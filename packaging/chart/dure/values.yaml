@@ -22,7 +22,7 @@ storage:
   size: 20Gi
   class: "" # default: the cluster's default storage class
 
-# Settings for all brokers (see dure start --help), for example num.partitions: 6
+# Settings for all brokers (see dure start --list-settings), for example num.partitions: 6
 settings: {}
 
 # Additional environment variables for the brokers, such as DURE_JVM_OPTS, in Kubernetes EnvVar format.

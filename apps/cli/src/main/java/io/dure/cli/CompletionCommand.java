@@ -13,12 +13,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "completion",
     mixinStandardHelpOptions = true,
-    description = "Print a shell completion script for bash and zsh.",
-    footer = {
-      "",
-      "bash: source <(${sys:dure.command:-./dure} completion)",
-      "zsh:  autoload -U +X bashcompinit && bashcompinit; source <(${sys:dure.command:-./dure} completion)"
-    })
+    description = "Print a shell completion script for bash and zsh.")
 final class CompletionCommand implements Callable<Integer> {
   @Spec
   @SuppressWarnings("NullAway.Init") // injected by picocli

@@ -13,6 +13,8 @@ import io.dure.cli.container.KubernetesCommand;
 import io.dure.cli.demo.DemoCommand;
 import io.dure.cli.group.GroupCommand;
 import io.dure.cli.group.TransactionCommand;
+import io.dure.cli.help.HelpCommand;
+import io.dure.cli.help.HelpScreen;
 import io.dure.cli.local.RecoverMetadataCommand;
 import io.dure.cli.local.StartCommand;
 import io.dure.cli.local.UpCommand;
@@ -33,8 +35,10 @@ import io.dure.cli.topic.TopicCommand;
 import io.dure.text.PrintableText;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -49,44 +53,57 @@ public final class DureCommand {
   /** The commands, in the order in which the help lists them. */
   private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
 
+  /** The task of each command, under which the help lists it. */
+  private static final Map<String, String> HEADINGS = new HashMap<>();
+
   static {
-    COMMANDS.put("demo", DemoCommand.class);
-    COMMANDS.put("up", UpCommand.class);
-    COMMANDS.put("start", StartCommand.class);
-    COMMANDS.put("token", TokenCommand.class);
-    COMMANDS.put("status", StatusCommand.class);
-    COMMANDS.put("doctor", DoctorCommand.class);
-    COMMANDS.put("perf", PerfCommand.class);
-    COMMANDS.put("topic", TopicCommand.class);
-    COMMANDS.put("produce", ProduceCommand.class);
-    COMMANDS.put("consume", ConsumeCommand.class);
-    COMMANDS.put("group", GroupCommand.class);
-    COMMANDS.put("transaction", TransactionCommand.class);
-    COMMANDS.put("queue", QueueCommand.class);
-    COMMANDS.put("mirror", MirrorCommand.class);
-    COMMANDS.put("backup", BackupCommand.class);
-    COMMANDS.put("user", UserCommand.class);
-    COMMANDS.put("acl", AclCommand.class);
-    COMMANDS.put("ca", CaCommand.class);
-    COMMANDS.put("audit", AuditCommand.class);
-    COMMANDS.put("quota", QuotaCommand.class);
-    COMMANDS.put("broker", BrokerCommand.class);
-    COMMANDS.put("upgrade", UpgradeCommand.class);
-    COMMANDS.put("config", ConfigCommand.class);
-    COMMANDS.put("profile", ProfileCommand.class);
-    COMMANDS.put("recover-metadata", RecoverMetadataCommand.class);
-    COMMANDS.put("exercise", WarmUpCommand.class);
-    COMMANDS.put("kafka-tool", KafkaToolCommand.class);
-    COMMANDS.put("kubernetes", KubernetesCommand.class);
-    COMMANDS.put("completion", CompletionCommand.class);
-    COMMANDS.put("version", VersionCommand.class);
-    COMMANDS.put("help", CommandLine.HelpCommand.class);
+    add("Start", "demo", DemoCommand.class);
+    add("Start", "up", UpCommand.class);
+    add("Start", "start", StartCommand.class);
+    add("Start", "profile", ProfileCommand.class);
+    add("Write and read", "topic", TopicCommand.class);
+    add("Write and read", "produce", ProduceCommand.class);
+    add("Write and read", "consume", ConsumeCommand.class);
+    add("Write and read", "group", GroupCommand.class);
+    add("Write and read", "queue", QueueCommand.class);
+    add("Write and read", "transaction", TransactionCommand.class);
+    add("Operate", "status", StatusCommand.class);
+    add("Operate", "doctor", DoctorCommand.class);
+    add("Operate", "broker", BrokerCommand.class);
+    add("Operate", "config", ConfigCommand.class);
+    add("Operate", "perf", PerfCommand.class);
+    add("Operate", "upgrade", UpgradeCommand.class);
+    add("Secure", "user", UserCommand.class);
+    add("Secure", "acl", AclCommand.class);
+    add("Secure", "quota", QuotaCommand.class);
+    add("Secure", "token", TokenCommand.class);
+    add("Secure", "ca", CaCommand.class);
+    add("Secure", "audit", AuditCommand.class);
+    add("Copy and recover", "backup", BackupCommand.class);
+    add("Copy and recover", "mirror", MirrorCommand.class);
+    add("Copy and recover", "recover-metadata", RecoverMetadataCommand.class);
+    add("Other", "exercise", WarmUpCommand.class);
+    add("Other", "kafka-tool", KafkaToolCommand.class);
+    add("Other", "kubernetes", KubernetesCommand.class);
+    add("Other", "completion", CompletionCommand.class);
+    add("Other", "version", VersionCommand.class);
+    add("Other", "help", HelpCommand.class);
   }
 
   /** The replacement character, which the JVM uses for each byte that is invalid in its locale. */
   private static final char REPLACEMENT_CHARACTER = '\ufffd';
 
   private DureCommand() {}
+
+  private static void add(String heading, String name, Class<?> command) {
+    COMMANDS.put(name, command);
+    HEADINGS.put(name, heading);
+  }
+
+  /** Returns the task of a top-level command. */
+  public static String headingOf(String name) {
+    return Objects.requireNonNull(HEADINGS.get(name));
+  }
 
   /**
    * Runs a command line. Returns the exit status: 0 for success, 1 for failure, 2 for a usage
@@ -138,13 +155,12 @@ public final class DureCommand {
   public static CommandLine line(String... args) {
     var line = new CommandLine(new DureCommand());
     Class<?> named = args.length == 0 ? null : COMMANDS.get(args[0]);
-    if (named == null
-        || named == CommandLine.HelpCommand.class
-        || named == CompletionCommand.class) {
+    if (named == null || named == HelpCommand.class || named == CompletionCommand.class) {
       COMMANDS.forEach(line::addSubcommand);
     } else {
       line.addSubcommand(args[0], named);
     }
+    HelpScreen.install(line, DureCommand::headingOf);
     return line;
   }
 }

@@ -102,7 +102,7 @@ class CommandLineTest {
     assertThat(commands.values())
         .allSatisfy(it ->
             assertThat(it.getUsageMessage(Ansi.OFF))
-                .contains("--help", "--output", "90s")
+                .contains("Examples:", "--output", "90s")
                 .doesNotContain("Inspect the continuous backup"));
   }
 

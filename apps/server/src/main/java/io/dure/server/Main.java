@@ -45,8 +45,9 @@ public final class Main {
     Security.setProperty("networkaddress.cache.negative.ttl", DNS_CACHE_TTL_SECONDS);
     Security.setProperty("networkaddress.cache.stale.ttl", DNS_STALE_TTL_SECONDS);
     List<String> arguments = List.of(args);
-    if (Arguments.isHelpRequested(arguments)) {
-      System.out.print(Arguments.help());
+    Optional<String> help = Arguments.help(arguments);
+    if (help.isPresent()) {
+      System.out.print(help.get());
       return;
     }
     LogSetup.toStandardError();

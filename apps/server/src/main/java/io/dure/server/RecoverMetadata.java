@@ -21,6 +21,7 @@ import io.dure.server.config.Arguments;
 import io.dure.server.directory.AuditFile;
 import io.dure.server.directory.DataDirectory;
 import io.dure.server.directory.MetaProperties;
+import io.dure.text.ProgramName;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,26 +40,28 @@ import java.util.stream.Collectors;
 final class RecoverMetadata {
   static final String HELP =
       """
-      Usage: dure recover-metadata --data DIR [--follow CLUSTER,NODE@HOST:PORT] [--yes-lose-data] [-o json]
+      Usage: dure recover-metadata --data DIR [OPTIONS]
 
-      Recover after the permanent loss of the metadata quorum: let a surviving broker continue when a majority
-      of the voters and their data directories are lost. If a majority can be restarted with their data, do
-      that instead; no data is lost that way. Without --yes-lose-data, the command only describes the metadata
-      in the data directory of a stopped broker.
+      Let a surviving broker continue after a majority of the voters and their data
+      directories are lost. If a majority can be restarted with their data, do that
+      instead, which loses nothing. Follow docs/operate/lost-majority.md.
 
-        --data DIR           the data directory of the broker, which must be stopped
-        --follow TARGET      follow the recovered broker; use the value that its recovery printed
-        --yes-lose-data      perform the recovery; metadata changes missing from the surviving log are lost
-        -o, --output FORMAT  text or json (default text)
+      Examples:
+        # Describe the metadata of each surviving broker, without changes
+        %1$s recover-metadata --data /var/lib/dure
+        # Recover on the broker with the highest epoch, and then the highest offset
+        %1$s recover-metadata --data /var/lib/dure --yes-lose-data
 
-      1. Stop all surviving brokers and run this command on each. Choose the broker with the highest epoch
-         and, among those, the highest end offset.
-      2. On that broker, run the command with --yes-lose-data, then start the broker. It becomes the only
-         voter, with a new cluster ID.
-      3. On each other broker, run the --follow command that step 2 printed, then start the broker.
-      4. Run './dure broker recover' for partitions that have lost a majority of their replicas, and
-         './dure broker decommission N' for brokers that will not return.
-      """;
+      Options:
+        --data DIR           The data directory of the broker, which must be stopped.
+        --yes-lose-data      Perform the recovery. Changes of the metadata that the
+                             surviving log lacks are lost.
+        --follow CLUSTER,NODE@HOST:PORT
+                             On each other broker, follow the recovered one. Use the
+                             value that its recovery printed.
+        -o, --output FORMAT  Output format: text or json (default: text).
+      """
+          .formatted(ProgramName.DURE);
 
   private static final int OK = 0;
   private static final int FAILED = 1;

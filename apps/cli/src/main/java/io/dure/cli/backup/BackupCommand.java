@@ -98,7 +98,7 @@ public final class BackupCommand {
     @Option(
         names = "--take-over",
         description =
-            "Claim the backup from a copy of this cluster, or continue without lost points.")
+            "Claim the backup from a copy of this cluster, or continue without lost restore points.")
     boolean takeOver;
 
     private Optional<CreateRestorePoint.Response> request = Optional.empty();

@@ -33,7 +33,10 @@ final class BackupPurgeCommand extends BackupClient {
   @Option(names = "--id", paramLabel = "ID", description = "Purge only the topic with this ID.")
   Optional<String> id = Optional.empty();
 
-  @Option(names = "--point", paramLabel = "NAME", description = "Search only this point for it.")
+  @Option(
+      names = "--point",
+      paramLabel = "NAME",
+      description = "Search only this restore point for it.")
   Optional<String> point = Optional.empty();
 
   @Option(names = "--yes", description = "Do not ask for confirmation.")

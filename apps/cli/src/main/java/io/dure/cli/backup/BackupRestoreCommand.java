@@ -57,7 +57,10 @@ final class BackupRestoreCommand extends BackupClient {
   @Option(names = "--as", paramLabel = "NEW", description = "New name for a single --topic.")
   Optional<String> newName = Optional.empty();
 
-  @Option(names = "--config", paramLabel = "KEY=VALUE", description = "Topic setting.")
+  @Option(
+      names = "--config",
+      paramLabel = "KEY=VALUE",
+      description = "Override a setting of the restored topics.")
   Map<String, String> settings = new TreeMap<>();
 
   @Option(names = "--without-groups", description = "Omit the offsets of groups and queues.")

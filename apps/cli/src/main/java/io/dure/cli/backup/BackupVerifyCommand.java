@@ -24,7 +24,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code dure backup verify}: has a broker read all objects of a restore point. */
-@Command(name = "verify", description = "Read a whole point. Fails if it has damaged objects.")
+@Command(
+    name = "verify",
+    description = "Read a whole restore point. Fails if it has damaged objects.")
 final class BackupVerifyCommand extends BackupClient {
   private static final int CONCURRENT_PARTITIONS = 8;
 

@@ -19,7 +19,10 @@ final class PointOptions {
       description = "s3://BUCKET/PREFIX, or a directory on the brokers (default: backup.url).")
   Optional<String> from = Optional.empty();
 
-  @Option(names = "--point", paramLabel = "NAME", description = "Point (default: the newest).")
+  @Option(
+      names = "--point",
+      paramLabel = "NAME",
+      description = "Restore point (default: the newest).")
   Optional<String> name = Optional.empty();
 
   /**

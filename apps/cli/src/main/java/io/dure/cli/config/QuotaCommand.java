@@ -92,14 +92,7 @@ public final class QuotaCommand {
   @Command(
       name = "set",
       mixinStandardHelpOptions = true,
-      description = "Set a per-broker quota for a user, client ID, or IP address.",
-      footer = {
-        "",
-        "Examples:",
-        "  ${sys:dure.command:-./dure} quota set --user billing --produce 10MB --consume 50MB",
-        "  ${sys:dure.command:-./dure} quota set --client-id '*' --produce 1MB",
-        "  ${sys:dure.command:-./dure} quota set --ip 10.0.0.7 --connections 20"
-      })
+      description = "Set a per-broker quota for a user, client ID, or IP address.")
   static final class Set implements Callable<Integer> {
     private static final String BYTE_RATE_HELP = "Bytes per second, such as 500KB or 10MB.";
 

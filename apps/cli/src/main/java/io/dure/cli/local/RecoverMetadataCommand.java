@@ -14,8 +14,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "recover-metadata",
     description = {
-      "Recover after the permanent loss of the metadata quorum",
-      "(see ${sys:dure.command:-./dure} recover-metadata --help)."
+      "Recover after the permanent loss of the metadata quorum.",
+      "For its options, run ${sys:dure.command:-./dure} recover-metadata --help."
     })
 public final class RecoverMetadataCommand implements Callable<Integer> {
   @Override

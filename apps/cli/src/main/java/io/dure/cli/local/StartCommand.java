@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "start",
     description =
-        "Start a broker in the foreground (see ${sys:dure.command:-./dure} start --help).")
+        "Start a broker in the foreground. For its options, run ${sys:dure.command:-./dure} start --help.")
 public final class StartCommand implements Callable<Integer> {
   @Override
   public Integer call() {

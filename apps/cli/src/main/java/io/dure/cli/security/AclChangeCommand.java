@@ -35,18 +35,7 @@ final class AclChangeCommand {
   @Command(
       name = "add",
       mixinStandardHelpOptions = true,
-      customSynopsis = {
-        "dure acl add USER [--read TOPIC...] [--write TOPIC...] [--group GROUP...]",
-        "                    [--transactional-id ID...] [--admin] [--deny] [OPTION...]",
-        "       dure acl add USER OPERATION TYPE NAME [--deny] [OPTION...]"
-      },
-      description = "Grant permissions to a user.",
-      footer = {
-        "",
-        "Examples:",
-        "  ${sys:dure.command:-./dure} acl add billing --read orders 'payments-*' --group billing",
-        "  ${sys:dure.command:-./dure} acl add billing alter-configs topic orders"
-      })
+      description = "Grant permissions to a user.")
   static final class Add implements Callable<Integer> {
     @Mixin ClusterOptions cluster = new ClusterOptions();
     @Mixin AclArguments arguments = new AclArguments();
@@ -117,19 +106,9 @@ final class AclChangeCommand {
   @Command(
       name = "remove",
       mixinStandardHelpOptions = true,
-      customSynopsis = {
-        "dure acl remove USER (--all | PERMISSIONS as for dure acl add) [OPTION...]",
-        "       dure acl remove USER OPERATION TYPE NAME [--deny] [OPTION...]"
-      },
       description =
           "Revoke permissions from a user. Accepts the same arguments as"
-              + " ${sys:dure.command:-./dure} acl add.",
-      footer = {
-        "",
-        "Examples:",
-        "  ${sys:dure.command:-./dure} acl remove billing --read orders",
-        "  ${sys:dure.command:-./dure} acl remove billing --all"
-      })
+              + " ${sys:dure.command:-./dure} acl add.")
   static final class Remove implements Callable<Integer> {
     @Mixin ClusterOptions cluster = new ClusterOptions();
     @Mixin AclArguments arguments = new AclArguments();

@@ -31,8 +31,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "check",
     mixinStandardHelpOptions = true,
-    description = "Check whether a user is authorized for an operation, and show the deciding ACL.",
-    footer = {"", "Example: ${sys:dure.command:-./dure} acl check billing read topic orders"})
+    description = "Check whether a user is authorized for an operation, and show the deciding ACL.")
 final class AclCheckCommand implements Callable<Integer> {
   @Mixin ClusterOptions cluster = new ClusterOptions();
 

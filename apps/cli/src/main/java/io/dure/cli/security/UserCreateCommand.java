@@ -25,15 +25,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "create",
     mixinStandardHelpOptions = true,
-    customSynopsis = {
-      "dure user create NAME [--read TOPIC...] [--write TOPIC...] [--group GROUP...]",
-      "                        [--transactional-id ID...] [--admin] [OPTION...]"
-    },
-    description = "Create a user with a password, permissions, and client files.",
-    footer = {
-      "",
-      "Example: ${sys:dure.command:-./dure} user create billing --read orders --group billing"
-    })
+    description = "Create a user with a password, permissions, and client files.")
 final class UserCreateCommand implements Callable<Integer> {
   /** The user name of unauthenticated clients. */
   private static final String ANONYMOUS = "ANONYMOUS";

@@ -6,6 +6,7 @@ import io.dure.config.SecurityKeys;
 import io.dure.config.Setting;
 import io.dure.config.Settings;
 import io.dure.config.file.SettingsFile;
+import io.dure.text.ProgramName;
 import io.dure.text.Units;
 import java.util.HashMap;
 import java.util.List;
@@ -19,31 +20,45 @@ import java.util.Optional;
 public final class Arguments {
   static final String HELP =
       """
-      Usage: dure start [--node ID] [--listen HOST:PORT] [--advertise HOST:PORT] [--data DIR]
-                        [--cluster HOST:PORT,HOST:PORT,...] [--join HOST:PORT,...]
-                        [--secure] [--token TOKEN|FILE]
-                        [--console HOST:PORT|off] [--config FILE] [--env] [-c key=value ...]
+      Usage: dure start [OPTIONS]
 
-      Run one broker in this process. With no options, start a single-broker cluster on 127.0.0.1:9092
-      with the data directory ./dure-data.
+      Start a broker in the foreground. Without options, it is a cluster of one broker
+      on 127.0.0.1:9092.
 
-        --node ID        the broker ID; by default a joining broker gets an unused ID, stored in its data directory
-        --listen         the address to listen on for clients and other brokers; SSL://HOST:PORT enables TLS
-        --advertise      the address advertised to clients and other brokers
-        --data DIR       the data directory
-        --cluster        the founding members, as HOST:PORT or ID@HOST:PORT; use the same list on each
-        --join           join the running cluster that these brokers belong to
-        --secure         enable TLS, authentication and ACLs, and create the user admin; see docs/secure/overview.md
-        --token          the token for joining a secure cluster, as printed by ./dure token, or a file containing it
-        --console        the address of the web console, /metrics and /health
-        --config FILE    read settings from a file, one key=value per line
-        --env            also read environment variables: DURE_NUM_PARTITIONS, or KAFKA_… and KAFKA_CFG_… as in Kafka images
-        -c key=value     set one setting; settings that Kafka also has use Kafka's names
-        --defaults FILE, --default key=value
-                         defaults that any other setting overrides; used by the container image
+      Examples:
+        # One of three founding brokers
+        %1$s start --node 1 --listen a:9092 --cluster a:9092,b:9092,c:9092
+        # A new broker for a running cluster
+        %1$s start --listen d:9092 --join a:9092
+        # With the settings of a file
+        %1$s start --config /etc/dure/dure.properties
 
-      Settings:
-      """;
+      Options:
+        --data DIR               The data directory (default: dure-data).
+        --node ID                The broker ID. By default, a joining broker gets an
+                                 unused one, which its data directory stores.
+        --secure                 Enable TLS, authentication and ACLs, and create the
+                                 user admin. See docs/secure/overview.md.
+        --config FILE            Read settings from a properties file.
+        -c KEY=VALUE             Set one setting. May be repeated.
+        --env                    Also read environment variables: DURE_NUM_PARTITIONS,
+                                 or KAFKA_... and KAFKA_CFG_... as in Kafka's images.
+        --defaults FILE, --default KEY=VALUE
+                                 Defaults that any other setting overrides.
+        --list-settings          Print all settings with their defaults, and exit.
+
+      Connection:
+        --listen HOST:PORT       The address to listen on for clients and other
+                                 brokers. SSL://HOST:PORT enables TLS.
+        --advertise HOST:PORT    The address that clients and other brokers receive.
+        --cluster HOST:PORT,...  The founding members, optionally as ID@HOST:PORT. Use
+                                 the same list on each.
+        --join HOST:PORT,...     Members of a running cluster to join.
+        --token TOKEN|FILE       The join token of a secure cluster, or a file that
+                                 contains it.
+        --console HOST:PORT|off  The address of the console, /metrics and /health.
+      """
+          .formatted(ProgramName.DURE);
 
   private static final Map<String, String> FLAGS =
       Map.of(
@@ -72,8 +87,16 @@ public final class Arguments {
     return args.contains("--help") || args.contains("-h");
   }
 
-  public static String help() {
-    var text = new StringBuilder(HELP);
+  /** Returns the text to print instead of starting a broker, if the arguments ask for one. */
+  public static Optional<String> help(List<String> args) {
+    if (isHelpRequested(args)) {
+      return Optional.of(HELP);
+    }
+    return args.contains("--list-settings") ? Optional.of(listSettings()) : Optional.empty();
+  }
+
+  private static String listSettings() {
+    var text = new StringBuilder();
     for (Setting<?> setting : Settings.STARTUP) {
       text.append(
           "  %s=%s  (%s%s)%n      %s%n"

@@ -216,7 +216,7 @@ class ConfigTest {
         setting.read(setting.defaultValue());
       }
     }
-    assertThat(Arguments.help()).contains(keys);
+    assertThat(Arguments.help(List.of("--list-settings")).orElseThrow()).contains(keys);
   }
 
   private static Config config(String... args) throws ConfigException {

@@ -96,10 +96,7 @@ final class DeclaredInterfaces {
     List<String> command = new ArrayList<>(Launcher.fromClasses(main));
     command.add("--help");
     String help = DureProcess.awaitResult(new ProcessBuilder(command).start(), name, 60).out();
-    OPTION
-        .matcher(help.split("\nSettings:", 2)[0])
-        .results()
-        .forEach(it -> add("option", name, it.group()));
+    OPTION.matcher(help).results().forEach(it -> add("option", name, it.group()));
   }
 
   private void addRoutes() {
