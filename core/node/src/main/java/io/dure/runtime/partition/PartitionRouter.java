@@ -292,13 +292,14 @@ public final class PartitionRouter implements Partitions {
 
   @Override
   public void failures(Executor caller, Consumer<List<Failure>> done) {
-    gather(0, new ArrayList<>(), PartitionRouter::addFailures, caller, done);
+    gather(0, new ArrayList<>(), this::addFailures, caller, done);
   }
 
-  private static void addFailures(LoopReplicas loop, List<Failure> found) {
+  private void addFailures(LoopReplicas loop, List<Failure> found) {
     loop.failed().all().forEach(found::add);
     for (ReplicaHost host : loop.hosts()) {
       missingRecordsReason(host)
+          .filter(_ -> metadata.image().deletedTopic(host.id().topic()).isEmpty())
           .ifPresent(why -> found.add(new Failure(host.id(), host.directory(), why)));
     }
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.controller.api.Command;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.Failure;
 import io.dure.sim.SimClient;
@@ -14,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -193,28 +193,34 @@ class FailedReplicaTest {
   @Test
   @Tag("slow")
   void replicaCorruptAtTruncationPointReplicatesLogAgain() {
-    // A restart discards the positions of the appends, so the truncation must find its own. The
-    // journal's replay would append them again unless the log is flushed first.
-    assertCorruptLogIsReplicatedAgain(
-        1,
-        node -> {
-          cluster.runForMs(3_000);
-          cluster.kill(node);
-          cluster.start(node);
-        });
+    assertCorruptLogIsReplicatedAgain(1);
   }
 
   @Test
   void truncationPointMayBeInASegmentBelowTheRecoveryPoint() {
-    assertCorruptLogIsReplicatedAgain(
-        12,
-        node -> {
-          cluster.stop(node); // moves the recovery point to the end of the log
-          cluster.start(node);
-        });
+    assertCorruptLogIsReplicatedAgain(12);
   }
 
-  private void assertCorruptLogIsReplicatedAgain(int uncommitted, Consumer<NodeId> whileIsolated) {
+  @Test
+  void incompleteReplicaOfADeletedTopicIsNotAFailure() {
+    PartitionId partition = topic("t");
+    commit(partition, "before");
+    cluster.runForMs(3_000);
+    List<NodeId> lost = cluster.voters().subList(0, 2);
+    cluster.voters().forEach(cluster::stop);
+    lost.forEach(node -> cluster.disk(node).delete("t-0"));
+    cluster.startAll();
+    client.awaitServing();
+    cluster.runForMs(3_000);
+    assertThat(failures(lost.getFirst())).hasSize(1);
+
+    client.execute(new Command.DeleteTopics(List.of(new Command.TopicRef.ById(partition.topic()))));
+    cluster.runForMs(3_000);
+
+    assertThat(failures(lost.getFirst())).isEmpty();
+  }
+
+  private void assertCorruptLogIsReplicatedAgain(int uncommitted) {
     String segment = "t-0/00000000000000000000.log";
     client.awaitServing();
     var settings = Map.of("internal.segment.bytes", Optional.of("300"));
@@ -235,7 +241,10 @@ class FailedReplicaTest {
         () ->
             cluster.voters().stream()
                 .anyMatch(node -> !node.equals(former) && leads(node, partition)));
-    whileIsolated.accept(former);
+    // A restart discards the positions of the appends, so the truncation must find its own. After
+    // a kill, recovery would scan the log and find the corruption first.
+    cluster.stop(former);
+    cluster.start(former);
     commit(partition, "after");
     cluster.disk(former).flipBit(segment, 26, 1); // the first batch now claims offsets 0 to 2
 

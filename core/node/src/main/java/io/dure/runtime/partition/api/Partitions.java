@@ -135,6 +135,7 @@ public interface Partitions {
 
   /**
    * Lists the replicas on this node that are offline after a disk failure or are missing records.
+   * The latter omit deleted topics, which no command can recover until they are restored.
    */
   void failures(Executor caller, Consumer<List<Failure>> done);
 
