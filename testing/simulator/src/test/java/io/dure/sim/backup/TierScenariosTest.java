@@ -2,6 +2,7 @@ package io.dure.sim.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.backup.format.ChunkFooter;
 import io.dure.backup.format.Keys;
 import io.dure.backup.store.Workers.Lane;
 import io.dure.broker.request.InternalTopics;
@@ -253,6 +254,10 @@ class TierScenariosTest extends TierScenario {
     site.cluster.runForMs(11_000); // the cache forgets the pieces
 
     assertThat(values("t", 0)).containsExactly("0", "1", "2", "3", "4");
+    ChunkFooter newest =
+        ChunkFooter.read(
+            site.store.objects().open(site.url()), id(), range().spans().getLast().last());
+    assertThat(newest.series().history().start()).isZero();
   }
 
   @Test
