@@ -34,8 +34,8 @@ final class EnglishFindings {
       case BOOTSTRAP_NEEDS_TLS ->
           new FindingText(
               "The broker at {address} requires TLS.",
-              "Configure the client with security.protocol=SSL and the CA that signed the"
-                  + " broker's certificate (for this command, use --command-config FILE).");
+              "Use a client file with the broker's CA and security.protocol=SASL_SSL, or SSL if"
+                  + " the cluster has no passwords (for this command, use --command-config FILE).");
       case BOOTSTRAP_TLS_FAILED ->
           new FindingText(
               "The TLS handshake with {address} failed: {why}.",
@@ -49,7 +49,9 @@ final class EnglishFindings {
               "Pass a user's client file with --command-config FILE. An administrator can"
                   + " create one with "
                   + DURE
-                  + " user create NAME.");
+                  + " user create NAME, or replace it with "
+                  + DURE
+                  + " user password NAME.");
       case METADATA_SILENT ->
           new FindingText(
               "{address} accepts connections but does not return cluster metadata: {why}.",
@@ -308,7 +310,10 @@ final class EnglishFindings {
               "Broker {broker} has no replicas.",
               "Replicas move to a new broker automatically. "
                   + DURE
-                  + " broker balance --dry-run shows the planned moves.");
+                  + " broker balance --dry-run shows the planned moves. A drained or decommissioned broker"
+                  + " receives none until you run: "
+                  + DURE
+                  + " broker undrain {broker}");
       case WRITES_ON_ONE_DISK ->
           new FindingText(
               "{count} {count:partition stores|partitions store} new records on one disk only: {partitions}.",
@@ -340,6 +345,10 @@ final class EnglishFindings {
           new FindingText(
               "Rack {rack} holds a majority of the voters of the metadata quorum. If this rack fails, the cluster has no controller, and partitions cannot fail over.",
               "The controller spreads the voters automatically when brokers in at least three racks (broker.rack) are online and in sync.");
+      case RACK_MISSING ->
+          new FindingText(
+              "{brokers:Broker|Brokers} {brokers} {brokers:has|have} no rack, although others have one.",
+              "Restart {brokers:it|them} with broker.rack, and check that no other setting is missing.");
       case LEADER_RACK_EMPTY ->
           new FindingText(
               "leader.racks contains rack {rack}, but no broker is in that rack.",

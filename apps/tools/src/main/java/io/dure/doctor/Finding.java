@@ -76,6 +76,7 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     SINGLE_COPY,
     RACK_HAS_MAJORITY,
     RACK_HAS_VOTER_MAJORITY,
+    RACK_MISSING,
     LEADER_RACK_EMPTY,
     ACKNOWLEDGED_UNFLUSHED,
     MIN_INSYNC_BELOW_MAJORITY,

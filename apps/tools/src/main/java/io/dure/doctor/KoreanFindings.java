@@ -32,7 +32,7 @@ final class KoreanFindings {
       case BOOTSTRAP_NEEDS_TLS ->
           new FindingText(
               "{address}의 브로커는 TLS를 요구합니다.",
-              "클라이언트에 security.protocol=SSL과 브로커 인증서를 서명한 CA를"
+              "클라이언트에 security.protocol=SASL_SSL(비밀번호가 없는 클러스터에서는 SSL)과 브로커 인증서를 서명한 CA를"
                   + " 설정하세요(이 명령에서는 --command-config FILE).");
       case BOOTSTRAP_TLS_FAILED ->
           new FindingText(
@@ -45,7 +45,9 @@ final class KoreanFindings {
               "{address}의 브로커 인증에 실패했습니다: {why}.",
               "--command-config FILE로 사용자의 클라이언트 파일을 지정하세요. 관리자는 "
                   + DURE
-                  + " user create NAME 명령으로 파일을 만들 수 있습니다.");
+                  + " user create NAME 명령으로 파일을 만들거나 "
+                  + DURE
+                  + " user password NAME 명령으로 교체할 수 있습니다.");
       case METADATA_SILENT ->
           new FindingText(
               "{address}에 연결되지만 클러스터 메타데이터를 반환하지 않습니다: {why}.",
@@ -266,7 +268,10 @@ final class KoreanFindings {
               "브로커 {broker}에 복제본이 없습니다.",
               "새 브로커에는 복제본이 자동으로 이동합니다. "
                   + DURE
-                  + " broker balance --dry-run 명령으로 이동 계획을 확인할 수 있습니다.");
+                  + " broker balance --dry-run 명령으로 이동 계획을 확인할 수 있습니다."
+                  + " drain 또는 decommission 상태라면 먼저 다음을 실행하세요: "
+                  + DURE
+                  + " broker undrain {broker}");
       case WRITES_ON_ONE_DISK ->
           new FindingText(
               "파티션 {count}개가 새 레코드를 디스크 하나에만 저장하고 있습니다: {partitions}.",
@@ -301,6 +306,10 @@ final class KoreanFindings {
           new FindingText(
               "메타데이터 쿼럼의 투표자 과반수가 랙 {rack}에 있습니다. 이 랙에 장애가 발생하면" + " 컨트롤러가 없어 파티션의 리더를 교체할 수 없습니다.",
               "세 개 이상의 랙(broker.rack)에서 브로커가 실행 중이고 동기화되어 있으면 컨트롤러가" + " 투표자를 자동으로 분산합니다.");
+      case RACK_MISSING ->
+          new FindingText(
+              "다른 브로커와 달리 브로커 {brokers}에는 랙이 없습니다.",
+              "broker.rack을 설정해 다시 시작하고, 빠진 설정이 더 없는지 확인하세요.");
       case LEADER_RACK_EMPTY ->
           new FindingText(
               "leader.racks에 {rack} 랙이 있지만 이 랙에는 브로커가 없습니다.",

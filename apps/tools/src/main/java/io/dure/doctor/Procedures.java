@@ -66,7 +66,8 @@ public final class Procedures {
       case MIN_INSYNC_BELOW_MAJORITY -> "docs/deploy/cluster.md#restarting-and-stopping-brokers";
       case WRITES_ON_ONE_DISK, TWO_REPLICAS -> "docs/deploy/two-replicas.md";
       case BOTH_REPLICAS_REQUIRED -> "docs/deploy/two-replicas.md#topics-from-before-release-040";
-      case RACK_HAS_MAJORITY, RACK_HAS_VOTER_MAJORITY, LEADER_RACK_EMPTY -> "docs/deploy/sites.md";
+      case RACK_HAS_MAJORITY, RACK_HAS_VOTER_MAJORITY, RACK_MISSING, LEADER_RACK_EMPTY ->
+          "docs/deploy/sites.md";
       case SINGLE_COPY -> "docs/develop/topics.md#change-partitions-or-replicas";
       case COMPACTION_BEHIND -> "docs/develop/topics.md#keep-the-last-value-of-each-key";
       case GROUP_NOT_READY -> "docs/develop/streams.md#a-group-that-is-not-ready";

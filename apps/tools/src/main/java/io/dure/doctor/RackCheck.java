@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Checks the placement of replicas and voters in racks. The findings are notes, because a cluster
@@ -43,6 +44,16 @@ final class RackCheck {
           .flatMap(voters -> majorityRack(voters, racks))
           .ifPresent(rack ->
               findings.add(Finding.of(Code.RACK_HAS_VOTER_MAJORITY, Severity.LOW, "rack", rack)));
+    }
+    String withoutRack =
+        observations.brokers().stream()
+            .map(Observations.Broker::id)
+            .filter(
+                id -> racks.of(id).isEmpty() && !observations.nodes().controllerOnly().contains(id))
+            .map(String::valueOf)
+            .collect(Collectors.joining(", "));
+    if (!names.isEmpty() && !withoutRack.isEmpty()) {
+      findings.add(Finding.of(Code.RACK_MISSING, Severity.LOW, "brokers", withoutRack));
     }
     for (String rack : racks.leaders().names()) {
       if (!names.contains(rack)) {

@@ -117,7 +117,7 @@ class RackCheckTest {
     assertThat(checkVoters(Map.of(1, "a", 2, "b", 3, "c", 4, "a", 5, "a"), 1, 2, 3, 4, 5))
         .containsExactly(Finding.of(Code.RACK_HAS_VOTER_MAJORITY, Severity.LOW, "rack", "a"));
     assertThat(checkVoters(THREE_RACKS, 1, 2, 3, 4, 5)).isEmpty();
-    assertThat(checkVoters(Map.of(1, "a", 2, "a", 3, "a"), 1, 2, 3)).isEmpty();
+    assertThat(checkVoters(Map.of(1, "a", 2, "a", 3, "a", 4, "a", 5, "a"), 1, 2, 3)).isEmpty();
   }
 
   @Test
@@ -156,5 +156,11 @@ class RackCheckTest {
   void leaderRackWithoutBrokersIsReported() {
     assertThat(check(THREE_RACKS, List.of("d", "a")))
         .containsExactly(Finding.of(Code.LEADER_RACK_EMPTY, Severity.LOW, "rack", "d"));
+  }
+
+  @Test
+  void brokersWithoutARackAreReportedIfOthersHaveOne() {
+    assertThat(check(Map.of(1, "a", 2, "b", 4, "c"), List.of()))
+        .containsExactly(Finding.of(Code.RACK_MISSING, Severity.LOW, "brokers", "3, 5"));
   }
 }
