@@ -48,9 +48,9 @@ final class RecoverMetadata {
 
       Examples:
         # Describe the metadata of each surviving broker, without changes
-        %1$s recover-metadata --data /var/lib/dure
+        %1$s recover-metadata --data /var/lib/dure/data
         # Recover on the broker with the highest epoch, and then the highest offset
-        %1$s recover-metadata --data /var/lib/dure --yes-lose-data
+        %1$s recover-metadata --data /var/lib/dure/data --yes-lose-data
 
       Options:
         --data DIR           The data directory of the broker, which must be stopped.
@@ -62,6 +62,10 @@ final class RecoverMetadata {
         -o, --output FORMAT  Output format: text or json (default: text).
       """
           .formatted(ProgramName.DURE);
+
+  private static final String DONE =
+      "Done. Start the broker as before, but without --cluster and --join, and without the settings"
+          + " cluster and join in its file.";
 
   private static final int OK = 0;
   private static final int FAILED = 1;
@@ -107,11 +111,10 @@ final class RecoverMetadata {
       errors.println("dure: " + e.getMessage());
       return USAGE_ERROR;
     }
-    if (!Files.isDirectory(Path.of(directory))) {
+    if (!Files.exists(Path.of(directory, MetaProperties.NAME))) {
       errors.println(
-          "dure: the directory "
-              + directory
-              + " does not exist; specify a broker's data directory with --data");
+          "dure: %s does not exist; specify a broker's data directory with --data"
+              .formatted(Path.of(directory, MetaProperties.NAME)));
       return FAILED;
     }
     try (FileDisk disk = FileDisk.open(Path.of(directory))) {
@@ -271,10 +274,12 @@ final class RecoverMetadata {
             .map(Endpoint::toString)
             .orElse("HOST:PORT");
     String follow = "%s,%d@%s".formatted(recovered, meta.node().value(), address);
-    commandOutput.line(
-        "Done. Start the broker as before, but without --cluster and --join. It is the only"
-            + " voter of cluster %s.",
-        recovered);
+    commandOutput.line(DONE + " It is the only voter of cluster %s.", recovered);
+    if (found.image().backup().claim().isPresent() && found.image().clusterId().isPresent()) {
+      commandOutput.line(
+          "The backup begins anew. The earlier restore points stay in the directory %s of backup.url.",
+          found.image().clusterIdText());
+    }
     commandOutput.line(
         "Stop each other surviving broker and run:%n  "
             + DURE
@@ -327,7 +332,7 @@ final class RecoverMetadata {
         .withMembers(List.of(target.address().toString()))
         .write(disk);
     MetadataRecovery.deleteMetadata(disk);
-    commandOutput.line("Done. Start the broker as before, but without --cluster and --join.");
+    commandOutput.line(DONE);
   }
 
   private static UUID newId() {

@@ -165,7 +165,7 @@ class RecoverMetadataTest {
 
     assertThat(run())
         .isEqualTo(
-            "dure: the directory %s does not exist; specify a broker's data directory with --data"
+            "dure: %s/meta.properties does not exist; specify a broker's data directory with --data"
                 .formatted(directory));
     assertThat(status).isEqualTo(1);
     assertThat(directory).doesNotExist();

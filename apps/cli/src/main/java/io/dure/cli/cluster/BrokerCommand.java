@@ -310,7 +310,7 @@ public final class BrokerCommand {
           });
       terminalOutput.line(
           terminalOutput.style(Style.GOOD, "broker " + broker + " is empty")
-              + "; stop its process, and it will be unregistered automatically");
+              + "; it is unregistered automatically once it is stopped");
       return "empty";
     }
 

@@ -18,7 +18,7 @@ final class Examples {
       dure up
       dure up --secure
       dure up --nodes 5 --port 19092 --data five -c num.partitions=4
-      dure start --data /var/lib/dure
+      dure start --data /var/lib/dure/data
       dure profile create prod --command-config admin.properties
       dure profile list
       dure profile show prod
@@ -157,7 +157,7 @@ final class Examples {
       dure mirror resume old
       dure mirror alter old --rate-limit 200MB
       dure mirror delete old
-      dure recover-metadata --data /var/lib/dure
+      dure recover-metadata --data /var/lib/dure/data
 
       # In zsh, first run: autoload -U +X bashcompinit && bashcompinit
       source <(dure completion)

@@ -85,7 +85,7 @@ public final class OnlyVoterCheck {
             + ": the data directory lists this broker as the only voter, but it may be a backup"
             + " from before the cluster grew. Start one of these brokers or repair the network."
             + " If this broker really is the only voter, restart it without --cluster and"
-            + " --join"
+            + " --join, and without the settings cluster and join in its file"
         : "%s for up to %d ms: this broker is the only voter".formatted(response, GRACE_MS);
   }
 }

@@ -105,7 +105,7 @@ public final class SecureSettings {
           "--secure creates a new cluster; to join a secure cluster, use --token with the"
               + " token printed by "
               + DURE
-              + " token on one of its brokers");
+              + " token on one of its brokers; to create one, remove --join or the setting join");
     }
     for (String key : given.keySet()) {
       if (CUSTOM_CERTIFICATE_PREFIXES.stream().anyMatch(key::startsWith)) {
