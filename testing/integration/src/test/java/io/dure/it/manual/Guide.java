@@ -50,10 +50,14 @@ final class Guide {
             """
             #!/usr/bin/env bash
             [[ "$1" != start ]] || exec %s "${@:2}"
+            [[ "$1" != recover-metadata ]] || exec %s "${@:2}"
             [[ "$*" =~ ^doctor|^profile|--timeout ]] || set -- "$@" --timeout 60s
             exec %s "$@"
             """
-                .formatted(quote(Launcher.broker()), quote(Launcher.command())));
+                .formatted(
+                    quote(Launcher.broker()),
+                    quote(Launcher.fromClasses("io.dure.server.RecoverMain")),
+                    quote(Launcher.command())));
     assertThat(launcher.toFile().setExecutable(true)).isTrue();
   }
 

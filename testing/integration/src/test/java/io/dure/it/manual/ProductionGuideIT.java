@@ -12,10 +12,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the guide to production with loopback addresses, and then replaces the first disk. */
+/** Follows the guide to production with loopback addresses, and then loses disks. */
 class ProductionGuideIT {
   @TempDir Path directory;
 
@@ -30,7 +31,48 @@ class ProductionGuideIT {
   }
 
   @Test
-  void clusterIsSecureBackedUpAndRepairable() throws Exception {
+  void clusterIsSecureAndBackedUp() throws Exception {
+    setUpCluster().follow("## 5. Try a restore");
+  }
+
+  @Test
+  @Tag("soak")
+  void clusterIsRecoveredFromEachLoss() throws Exception {
+    Guide guide = setUpCluster();
+    guide.run("./dure topic create old && ./dure produce old -m x && ./dure topic delete old", "");
+    awaitInSync(guide);
+    loseDisk(1);
+    replace(1);
+    awaitInSync(guide);
+
+    loseDisk(1);
+    loseDisk(2);
+    brokers.get(3).destroy();
+    brokers.get(3).waitFor();
+    guide.run(
+        "./dure recover-metadata --data data-3 --yes-lose-data", "The backup begins anew. ...");
+    startWithoutJoin(3, "");
+    replace(1);
+    replace(2);
+    guide.run("./dure broker recover --yes-lose-data", "");
+    assertThat(awaitInSync(guide)).doesNotContain("disk failure");
+    guide.run("./dure consume orders --to-end", "tea");
+
+    guide.run("./dure backup create", "");
+    String backup = guide.run("./dure backup status | sed -n 's/^backup: //p'", "file:...").strip();
+    for (int node = 1; node <= 3; node++) {
+      loseDisk(node);
+    }
+    startWithoutJoin(1, " --secure");
+    guide.run(
+        "./dure profile create prod --replace --command-config data-1/client/admin.properties", "");
+    guide.run("./dure backup restore --yes --from " + backup, "");
+    guide.run("./dure ca trust shop.properties", "");
+    guide.run("./dure produce orders -m rice --command-config shop.properties", "");
+    guide.run("./dure consume orders --to-end", "tea\nrice");
+  }
+
+  private Guide setUpCluster() throws Exception {
     Files.createDirectory(directory.resolve("backup"));
     Guide guide = guideOn(1);
     for (int node = 1; node <= 3; node++) {
@@ -55,15 +97,25 @@ class ProductionGuideIT {
       start(node, "./dure start --config " + settingsOf(node));
     }
     guide.follow("## 4. Create topics and users");
-    guide.follow("## 5. Try a restore");
-    awaitInSync(guide);
+    return guide;
+  }
 
-    brokers.get(1).destroyForcibly().waitFor();
-    Files.move(directory.resolve("data-1"), directory.resolve("lost"));
-    guide.run("./dure token > token", "");
-    start(1, "./dure start --token token --config " + settingsOf(1));
-    awaitInSync(guide);
-    guide.run("./dure consume orders --to-end", "tea");
+  private void loseDisk(int node) throws Exception {
+    brokers.get(node).destroyForcibly().waitFor();
+    Files.move(
+        directory.resolve("data-" + node),
+        Files.createTempDirectory(directory, "lost").resolve("data"));
+  }
+
+  private void replace(int node) throws Exception {
+    guideOn(node).run("./dure token > token", "");
+    start(node, "./dure start --token token --config " + settingsOf(node));
+  }
+
+  private void startWithoutJoin(int node, String options) throws IOException {
+    Files.writeString(
+        settingsOf(node), Files.readString(settingsOf(node)).replace("join=", "#join="));
+    start(node, "./dure start --config " + settingsOf(node) + options);
   }
 
   private Guide guideOn(int node) throws IOException {
@@ -92,10 +144,12 @@ class ProductionGuideIT {
         .untilAsserted(() -> assertThat(Files.readString(log)).contains("ready node=" + node));
   }
 
-  private static void awaitInSync(Guide guide) {
-    await()
+  private static String awaitInSync(Guide guide) {
+    return await()
         .pollInSameThread()
         .atMost(Guide.TIMEOUT)
-        .untilAsserted(() -> guide.run("./dure status", "...all replicas are in sync"));
+        .until(
+            () -> guide.run("./dure status || true", ""),
+            it -> it.contains("all replicas are in sync"));
   }
 }

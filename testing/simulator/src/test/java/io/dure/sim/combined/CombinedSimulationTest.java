@@ -1,8 +1,7 @@
 package io.dure.sim.combined;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.dure.sim.Seeds;
 import io.dure.sim.Simulation;
