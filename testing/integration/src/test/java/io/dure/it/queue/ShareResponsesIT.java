@@ -172,6 +172,7 @@ class ShareResponsesIT {
     int backlog = 20_000;
     try (var queue = new ShareQueue(cluster.bootstrap(), "outage")) {
       queue.configure("share.retry.delay.ms=3000", "share.retry.delay.max.ms=3000");
+      queue.configure("share.delivery.count.limit=10"); // four releases make no record suspect
       queue.create();
       try (var producer = queue.producer()) {
         for (int i = 0; i < backlog; i++) {
