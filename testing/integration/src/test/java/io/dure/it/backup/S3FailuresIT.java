@@ -156,9 +156,10 @@ class S3FailuresIT {
     proxy.always(Fault.STALL);
     assertAllFail(proxied(500), false, "s3://backups/p/.*within 500 ms.*backup.request.timeout.ms");
 
+    // The first bytes of each response are progress, so the limit of responses can apply first.
     proxy.always(Fault.STALLED_RESPONSE);
     assertThat(failureOf(() -> proxied(500).get("a", 0, 10_000)))
-        .hasMessageContaining("within 500 ms");
+        .hasMessageFindingMatch("within 500 ms|the response is incomplete");
   }
 
   @ParameterizedTest
