@@ -303,7 +303,9 @@ public final class SabotageMain {
       return Optional.empty();
     } catch (InvocationTargetException e) {
       Throwable why = e.getCause();
-      if (!(why instanceof RuntimeException || why instanceof AssertionError)) {
+      if (!(why instanceof RuntimeException
+          || why instanceof IOException
+          || why instanceof AssertionError)) {
         throw e;
       }
       return why.toString().replace(Violation.class.getName() + ": ", "").lines().findFirst();

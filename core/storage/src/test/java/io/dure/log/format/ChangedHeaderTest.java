@@ -111,6 +111,15 @@ class ChangedHeaderTest {
   }
 
   @Test
+  void loweredMaxTimestampDoesNotHideABatchFromALookup() {
+    int maxTimestampPosition = 35;
+    write(false);
+    disk.overwrite(SEGMENT, BATCH_BYTES + maxTimestampPosition, new byte[Long.BYTES]);
+
+    assertCorrupt(() -> log.lookup(END).firstAtOrAfter(RECORDS + 1));
+  }
+
+  @Test
   void batchesThatAreShiftedTogetherAreDetected() {
     write(true);
     for (int i = 1; i < BATCHES; i++) {

@@ -102,6 +102,24 @@ class PartitionLogTest {
   }
 
   @Test
+  void crashBeforeADeletionIsDurableKeepsAllSegments() {
+    LogSettings small =
+        Modified.of(LogSettings.DEFAULT).with(LogSettings::segmentBytes, 1_000).get();
+    PartitionLog segmented = PartitionLog.open(disk, "small-0", small);
+    for (int i = 0; i < 4; i++) {
+      segmented.appendAsLeader(LogFixture.batch(1, 600, i), 1, 0);
+    }
+    LogFixture.flush(segmented);
+
+    segmented.moveStart(2);
+    disk.crashProcess();
+
+    PartitionLog reopened = PartitionLog.open(disk, "small-0", small);
+    assertThat(reopened.history().start()).isZero();
+    assertThat(reopened.endOffset()).isEqualTo(4);
+  }
+
+  @Test
   void spanReadFromDiskEqualsSpanInMemory() {
     log = open(Modified.of(LogSettings.DEFAULT).with(LogSettings::tailBytes, 0).get());
     AppendInfo info = log.appendAsLeader(LogFixture.batch(3, 10, 1_000), 4, 0);

@@ -83,6 +83,29 @@ class UnflushedRecordsTest {
   }
 
   @Test
+  void recordsOfAKilledProcessCountAsFlushedOnlyAfterAFlush() {
+    start(1);
+    NodeId node = cluster.voters().getFirst();
+    commit(10);
+    cluster.kill(node);
+
+    List<Long> flushedEnds = new ArrayList<>();
+    cluster
+        .start(node)
+        .afterEachTurn(() ->
+            cluster
+                .node(node)
+                .replicasByLoop()
+                .getFirst()
+                .host(partition)
+                .ifPresent(host -> flushedEnds.add(host.replica().flushedEnd())));
+    cluster.runForMs(FLUSHED_MS);
+
+    assertThat(flushedEnds.getFirst()).isLessThan(committed.size());
+    assertThat(flushedEnds.getLast()).isEqualTo(committed.size());
+  }
+
+  @Test
   void rebootedReplicaIsIncompleteUntilCaughtUp() {
     start(3);
     for (int i = 0; i < 6; i++) {
