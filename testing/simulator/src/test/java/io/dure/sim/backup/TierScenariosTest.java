@@ -10,6 +10,7 @@ import io.dure.controller.api.Command;
 import io.dure.log.format.BatchBuilder;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.model.RestoreOptions;
+import io.dure.rpc.BackupRequest;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.Locate;
@@ -22,6 +23,7 @@ import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -258,6 +260,29 @@ class TierScenariosTest extends TierScenario {
         ChunkFooter.read(
             site.store.objects().open(site.url()), id(), range().spans().getLast().last());
     assertThat(newest.series().history().start()).isZero();
+  }
+
+  /** The footers of such chunks would lack the aborted transactions. */
+  @Test
+  void recordsThatLeaveTheDiskDuringAFullPointAreNotUploadedAgain() {
+    createOffloaded();
+    site.configure("t", "local.retention.bytes", "1000000");
+    site.produce("t", "k=4", "k=5");
+    site.point();
+    Set<String> before = Set.copyOf(site.store.objects().objects.keySet());
+    site.pause((_, request) -> request instanceof BackupRequest.Upload);
+    long requestedMs = site.requestPoint(true, false);
+    site.awaitPause();
+    site.configure("t", "local.retention.bytes", "1");
+    site.await("the local start 5", () -> localStart(leader) == 5);
+
+    site.resume();
+    site.awaitPoint(requestedMs);
+
+    assertThat(site.store.objects().open(site.url()).listAll(Keys.ofPartition(id())))
+        .filteredOn(it -> before.stream().noneMatch(key -> key.endsWith(it.key())))
+        .map(it -> Keys.completeChunk(it).orElseThrow().chunk().from())
+        .containsExactly(5L);
   }
 
   @Test
