@@ -13,7 +13,7 @@ import io.dure.runtime.partition.append.ProducerAdmission;
 import io.dure.runtime.partition.append.TransactionalAppends;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +28,7 @@ import java.util.function.Consumer;
  */
 public final class CoordinatorListeners {
   private final Map<String, LeadershipListener> byTopic;
-  private final Map<ReplicaHost, LeadershipListener> notified = new HashMap<>();
+  private final Map<ReplicaHost, LeadershipListener> notified = new LinkedHashMap<>();
   private final ReplayReads reads = new ReplayReads();
 
   /**
