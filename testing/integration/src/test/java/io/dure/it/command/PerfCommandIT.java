@@ -97,6 +97,7 @@ class PerfCommandIT {
             "allow.everyone.if.no.acl.found=true",
             "super.users=User:root")) {
       DureProcess.run(guarded.bootstrap(), "", "acl", "add", "*", "--write", "dure-perf-*");
+      DureProcess.run(guarded.bootstrap(), "", "acl", "add", "*", "create", "cluster");
 
       var run = DureProcess.run(guarded.bootstrap(), "", "perf", "--duration", "1s");
 
