@@ -2,6 +2,7 @@ package io.dure.server;
 
 import static io.dure.text.ProgramName.DURE;
 
+import io.dure.base.ClusterIds;
 import io.dure.base.DiskException;
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
@@ -182,7 +183,7 @@ final class RecoverMetadata {
       FileDisk disk, MetaProperties meta, Found found, CommandOutput commandOutput) {
     commandOutput.line(
         "broker %d of cluster %s, data directory %s",
-        meta.node().value(), meta.cluster().orElseThrow(), disk.root());
+        meta.node().value(), ClusterIds.text(meta.cluster().orElseThrow()), disk.root());
     commandOutput.line(
         "metadata: epoch %d, end offset %d%s; %d brokers, %d topics; voters %s",
         found.epoch(),
@@ -257,11 +258,11 @@ final class RecoverMetadata {
             ("recovered the metadata of cluster %s (epoch %d, end offset %d, voters %s) as the"
                     + " only voter of new cluster %s")
                 .formatted(
-                    meta.cluster().orElseThrow(),
+                    ClusterIds.text(meta.cluster().orElseThrow()),
                     found.epoch(),
                     found.end(),
                     ids(found.voters()),
-                    recovered));
+                    ClusterIds.text(recovered)));
     // Write the identity first, so that the broker cannot win an election with the old log if the
     // recovery is interrupted.
     meta.withCluster(recovered).withVoters(List.of(meta.node())).write(disk);
@@ -274,10 +275,10 @@ final class RecoverMetadata {
             .map(Endpoint::toString)
             .orElse("HOST:PORT");
     String follow = "%s,%d@%s".formatted(recovered, meta.node().value(), address);
-    commandOutput.line(DONE + " It is the only voter of cluster %s.", recovered);
+    commandOutput.line(DONE + " It is the only voter of cluster %s.", ClusterIds.text(recovered));
     if (found.image().backup().claim().isPresent() && found.image().clusterId().isPresent()) {
       commandOutput.line(
-          "The backup begins anew. The earlier restore points stay in the directory %s of backup.url.",
+          "The backup continues in a new directory. The earlier restore points stay in the directory %s of backup.url.",
           found.image().clusterIdText());
     }
     commandOutput.line(
@@ -306,14 +307,14 @@ final class RecoverMetadata {
         && found.image().clusterId().equals(Optional.of(target.cluster()))) {
       throw new ConfigException(
           "broker %d is already a member of cluster %s"
-              .formatted(meta.node().value(), target.cluster()));
+              .formatted(meta.node().value(), ClusterIds.text(target.cluster())));
     }
     if (!confirmed) {
       commandOutput.line(
           "With --yes-lose-data, this broker discards its metadata and follows broker %d at"
               + " %s as a member of cluster %s. It keeps its%npartition replicas, except those of"
               + " topics unknown to that cluster, which are deleted. No changes were made.",
-          target.node().value(), target.address(), target.cluster());
+          target.node().value(), target.address(), ClusterIds.text(target.cluster()));
       return;
     }
     new AuditFile(disk, new SystemClock())
@@ -322,11 +323,11 @@ final class RecoverMetadata {
             ("discarded the metadata of cluster %s (epoch %d, end offset %d) to follow broker"
                     + " %d of cluster %s")
                 .formatted(
-                    meta.cluster().orElseThrow(),
+                    ClusterIds.text(meta.cluster().orElseThrow()),
                     found.epoch(),
                     found.end(),
                     target.node().value(),
-                    target.cluster()));
+                    ClusterIds.text(target.cluster())));
     meta.withCluster(target.cluster())
         .withVoters(List.of(target.node()))
         .withMembers(List.of(target.address().toString()))

@@ -410,7 +410,7 @@ final class Server {
 
   private void onImage(ClusterImage image) throws ConfigException {
     if (image.clusterId().isPresent() && identity.meta().cluster().isEmpty()) {
-      log.info("cluster ID is {}", image.clusterId().get());
+      log.info("cluster ID is {}", image.clusterIdText());
       storeIdentity(identity.meta().withCluster(image.clusterId().get()));
     }
     members.onImage(image);

@@ -69,7 +69,7 @@ class RecoverMetadataTest {
                 .formatted(CLUSTER, directory));
     assertThat(status).isZero();
     assertThat(run())
-        .startsWith("broker 3 of cluster " + CLUSTER)
+        .startsWith("broker 3 of cluster AAAAAAAAAAcAAAAAAAAABw,")
         .endsWith("No changes were made.");
   }
 

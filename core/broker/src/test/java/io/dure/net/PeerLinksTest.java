@@ -3,6 +3,7 @@ package io.dure.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.dure.base.ClusterIds;
 import io.dure.base.Endpoint;
 import io.dure.base.Modified;
 import io.dure.base.NodeId;
@@ -265,8 +266,8 @@ class PeerLinksTest {
               one.events.stream()
                   .anyMatch(event ->
                       event.startsWith("refused")
-                          && event.contains(first.toString())
-                          && event.contains(second.toString())));
+                          && event.contains(ClusterIds.text(first))
+                          && event.contains(ClusterIds.text(second))));
       assertThat(one.events).doesNotContain("connected 2");
     }
   }

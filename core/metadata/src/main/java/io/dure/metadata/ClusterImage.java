@@ -1,5 +1,6 @@
 package io.dure.metadata;
 
+import io.dure.base.ClusterIds;
 import io.dure.base.Identity;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
@@ -147,7 +148,7 @@ public final class ClusterImage {
 
   /** Returns the ID of a cluster that has formed, in the notation that it shares with topic IDs. */
   public String clusterIdText() {
-    return new TopicId(clusterId.orElseThrow()).toString();
+    return ClusterIds.text(clusterId.orElseThrow());
   }
 
   /** Returns the end offset (exclusive) of the applied records. */

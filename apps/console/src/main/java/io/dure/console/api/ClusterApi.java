@@ -1,5 +1,6 @@
 package io.dure.console.api;
 
+import io.dure.base.ClusterIds;
 import io.dure.base.Identity;
 import io.dure.base.NodeId;
 import io.dure.console.access.UserPermissions;
@@ -28,15 +29,12 @@ import io.dure.security.ResourceType;
 import io.dure.text.JsonWriter;
 import io.dure.text.JsonWriter.Inline;
 import io.dure.text.MoveTexts;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.UUID;
 
 /**
  * Serves cluster-wide state: brokers, leaders, reassignments, events and the metrics history of the
@@ -121,7 +119,7 @@ final class ClusterApi {
             .put("write", mayWrite)
             .put("image", image.endOffset())
             .put("cluster", image.clusterId().map(Object::toString).orElse(""))
-            .put("clusterId", image.clusterId().map(ClusterApi::kafkaNotation).orElse(""))
+            .put("clusterId", image.clusterId().map(ClusterIds::text).orElse(""))
             .put("topics", now.topics())
             .put("partitions", now.partitions())
             .put("offline", now.offline())
@@ -140,13 +138,6 @@ final class ClusterApi {
             .put("may", may)
             .end()
             .toString());
-  }
-
-  /** Formats an ID as Kafka's clients and tools show it. */
-  private static String kafkaNotation(UUID id) {
-    ByteBuffer bytes = ByteBuffer.allocate(16);
-    bytes.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
-    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array());
   }
 
   private record EventRow(long id, long at, Event.Kind kind, Map<String, String> facts) {

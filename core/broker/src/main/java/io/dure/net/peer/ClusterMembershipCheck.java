@@ -2,6 +2,7 @@ package io.dure.net.peer;
 
 import static io.dure.text.ProgramName.DURE;
 
+import io.dure.base.ClusterIds;
 import io.dure.wire.PeerHello;
 import java.util.HashSet;
 import java.util.Optional;
@@ -35,7 +36,11 @@ final class ClusterMembershipCheck {
                       + " follow the recovered metadata ("
                       + DURE
                       + " recover-metadata --help)")
-                  .formatted(name(one), one.cluster().get(), name(other), other.cluster().get()));
+                  .formatted(
+                      name(one),
+                      ClusterIds.text(one.cluster().get()),
+                      name(other),
+                      ClusterIds.text(other.cluster().get())));
     }
     Optional<String> oneId = one.configuredClusterId();
     Optional<String> otherId = other.configuredClusterId();

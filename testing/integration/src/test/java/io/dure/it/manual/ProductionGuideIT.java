@@ -50,7 +50,8 @@ class ProductionGuideIT {
     brokers.get(3).destroy();
     brokers.get(3).waitFor();
     guide.run(
-        "./dure recover-metadata --data data-3 --yes-lose-data", "The backup begins anew. ...");
+        "./dure recover-metadata --data data-3 --yes-lose-data",
+        "The backup continues in a new directory. ...");
     startWithoutJoin(3, "");
     replace(1);
     replace(2);
