@@ -157,6 +157,16 @@ record FailoverLoss(
     return lines;
   }
 
+  /**
+   * Like {@link #records}, but omits the lines that were shown before if all of them still hold.
+   */
+  List<String> recordsAfter(List<String> shown) {
+    List<String> lines = records();
+    return lines.containsAll(shown)
+        ? lines.stream().filter(it -> !shown.contains(it)).toList()
+        : lines;
+  }
+
   /** Describes the transactions that the failover has aborted. */
   List<String> transactions() {
     List<Partition> open = partitions.stream().filter(it -> it.aborted() > 0).toList();

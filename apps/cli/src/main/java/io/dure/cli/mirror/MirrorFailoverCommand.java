@@ -47,9 +47,12 @@ final class MirrorFailoverCommand implements Callable<Integer> {
             before,
             TopicPatterns.names(topics.select(before)));
     boolean wasComplete = change.isComplete();
+    List<String> expectedLoss = List.of();
     if (!wasComplete) {
       if (!change.isRequested()) {
-        confirm(before, TopicPatterns.readOnly(change.topics()));
+        List<MirrorReport.Topic> readOnly = TopicPatterns.readOnly(change.topics());
+        expectedLoss = FailoverLoss.of(before, readOnly).records();
+        confirm(before, readOnly, expectedLoss);
       }
       String continues =
           "the failover continues in the cluster, and cannot be canceled. It needs a leader for every partition.\nTo wait for it and see what was lost, run the same command again.";
@@ -68,7 +71,10 @@ final class MirrorFailoverCommand implements Callable<Integer> {
     target
         .cluster
         .format()
-        .print(json, String.join("\n", outcome(change.report(), failedOver, loss, wasComplete)));
+        .print(
+            json,
+            String.join(
+                "\n", outcome(change.report(), failedOver, loss, expectedLoss, wasComplete)));
     return 0;
   }
 
@@ -76,6 +82,7 @@ final class MirrorFailoverCommand implements Callable<Integer> {
       MirrorReport mirror,
       List<MirrorReport.Topic> failedOver,
       FailoverLoss loss,
+      List<String> expectedLoss,
       boolean wasComplete) {
     if (failedOver.isEmpty()) {
       return List.of("no topic needed a failover: none of the selected topics is read-only");
@@ -84,7 +91,7 @@ final class MirrorFailoverCommand implements Callable<Integer> {
     lines.add(
         (wasComplete ? "already failed over: " : "failed over ")
             + MirrorTarget.list("topic", TopicPatterns.names(failedOver)));
-    lines.addAll(loss.records());
+    lines.addAll(loss.recordsAfter(expectedLoss));
     lines.addAll(loss.transactions());
     lines.addAll(StatusText.remaining(mirror, failedOver));
     lines.add(
@@ -92,13 +99,15 @@ final class MirrorFailoverCommand implements Callable<Integer> {
     return lines;
   }
 
-  private void confirm(MirrorReport mirror, List<MirrorReport.Topic> readOnly) throws IOException {
+  private void confirm(
+      MirrorReport mirror, List<MirrorReport.Topic> readOnly, List<String> expectedLoss)
+      throws IOException {
     TerminalOutput output = target.messages();
     output.line(
         "Failover makes %s writable without contacting %s, and aborts open transactions. It cannot be undone."
             .formatted(
                 MirrorTarget.list("topic", TopicPatterns.names(readOnly)), mirror.bootstrap()));
-    FailoverLoss.of(mirror, readOnly).records().forEach(output::line);
+    expectedLoss.forEach(output::line);
     mirror.sync().ifPresent(sync -> StatusText.problems(sync, "problem: ").forEach(output::line));
     if (isSourceReachable(mirror)) {
       TerminalOutput.standardError()

@@ -36,6 +36,18 @@ class FailoverLossTest {
         .doesNotContain("a-1");
   }
 
+  @Test
+  void lossIsRepeatedOnlyIfItDiffersFromThePreview() {
+    FailoverLoss expected = FailoverLoss.of(BEFORE, BEFORE.topics());
+    FailoverLoss smaller =
+        FailoverLoss.of(
+            BEFORE, List.of(topic("a", MirrorPhase.FAILED_OVER, sealed(0, 12, Optional.of(15L)))));
+
+    assertThat(expected.recordsAfter(expected.records())).isEmpty();
+    assertThat(expected.recordsAfter(List.of())).isEqualTo(expected.records());
+    assertThat(smaller.recordsAfter(expected.records())).isEqualTo(smaller.records());
+  }
+
   private static String repeated(SyncStatus sync, long sourceEndAtContact) {
     var after = topic("a", MirrorPhase.FAILED_OVER, sealed(0, 10, Optional.of(sourceEndAtContact)));
     return Json.write(FailoverLoss.of(mirror(sync, after), List.of(after)).asMap());
