@@ -45,7 +45,7 @@ public final class BackupCommand {
 
   private static String text(BackupStatus.Attempt attempt) {
     long bytes = attempt.pendingBytes();
-    return bytes == 0 ? "taking a point" : "uploading; " + Bytes.text(bytes) + " left";
+    return bytes == 0 ? "creating a restore point" : "uploading; " + Bytes.text(bytes) + " left";
   }
 
   @Command(
