@@ -6,12 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dure.base.Endpoint;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
-import io.dure.base.Repository;
 import io.dure.console.http.ConsoleSettings;
 import io.dure.console.http.ConsoleSettings.Write;
 import io.dure.console.http.OriginCheck;
 import io.dure.console.node.GroupReader;
-import io.dure.console.node.LocalNode;
 import io.dure.console.records.LocalRecordReader;
 import io.dure.console.records.LocalRecordReader.Entry;
 import io.dure.doctor.SampleBackup;
@@ -20,8 +18,6 @@ import io.dure.metadata.MetadataRecord.BrokerRegistered;
 import io.dure.metadata.MetadataRecord.TargetSet;
 import io.dure.model.BackupHealth;
 import io.dure.model.BackupStatus;
-import io.dure.model.BalanceOutlook;
-import io.dure.model.MirrorPhase;
 import io.dure.text.MoveTexts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,15 +30,12 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -305,42 +298,6 @@ class ConsolePagesTest {
         .contains("dure_group_lag_seconds{group=\"billing\"} 30.0");
     assertThat(many.lines().count()).isEqualTo(few.lines().count());
     assertThat(many).contains("dure_partitions_led 202.0");
-  }
-
-  @Test
-  void dashboardAndAlertRulesUseExistingMetrics() throws Exception {
-    node.brokers(3);
-    node.topic("orders", 6, 3);
-    var queue = new GroupReader.Group("workers", "share", "Empty", "share", node.self());
-    node.groups = List.of(node.groups.getFirst(), queue);
-    node.mirror("orders", MirrorPhase.FOLLOWING);
-    node.replicas = List.of(new LocalNode.LocalReplica(FakeNode.partition("orders", 0), 300, 0));
-    var filling =
-        new BalanceOutlook.Broker(
-            Optional.empty(),
-            Optional.empty(),
-            Optional.of(60_000L),
-            Optional.empty(),
-            Optional.empty());
-    node.outlook = new BalanceOutlook(Map.of(1, filling), List.of(), 0);
-    node.backup = new SampleBackup().withPoint(1_000).reported();
-    node.apply(
-        new MetadataRecord.TopicConfigured(
-            FakeNode.topicId("orders"), "remote.storage.enable", Optional.of("true")));
-    String page = get("/metrics").body();
-
-    for (String file : List.of("grafana.json", "alerts.yml")) {
-      List<String> asked =
-          Pattern.compile("dure_\\w+")
-              .matcher(Files.readString(Repository.file("docs/monitoring/" + file)))
-              .results()
-              .map(MatchResult::group)
-              .distinct()
-              .toList();
-      assertThat(asked).hasSizeGreaterThan(8);
-      assertThat(asked)
-          .allSatisfy(name -> assertThat(page).containsPattern("(?m)^" + name + "(_bucket)?[ {]"));
-    }
   }
 
   private List<String> backupSeries(SampleBackup backup) throws Exception {

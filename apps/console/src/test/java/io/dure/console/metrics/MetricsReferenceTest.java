@@ -130,6 +130,24 @@ class MetricsReferenceTest {
     GeneratedPage.check("docs/reference/metrics.md", page.toString());
   }
 
+  @Test
+  void dashboardAndAlertRulesUseExistingMetrics() throws Exception {
+    String page = scrape();
+
+    for (String file : List.of("grafana.json", "alerts.yml")) {
+      List<String> asked =
+          Pattern.compile("dure_\\w+")
+              .matcher(Files.readString(Repository.file("docs/monitoring/" + file)))
+              .results()
+              .map(MatchResult::group)
+              .distinct()
+              .toList();
+      assertThat(asked).hasSizeGreaterThan(8);
+      assertThat(asked)
+          .allSatisfy(name -> assertThat(page).containsPattern("(?m)^" + name + "(_bucket)?[ {]"));
+    }
+  }
+
   private static Section sectionOf(String name) {
     return SECTIONS.reversed().stream()
         .filter(it -> name.matches("dure_(" + it.names() + ").*"))
