@@ -73,9 +73,10 @@ class TrafficBalancingIT {
       }
 
       // Each poll is half a second of the load. An error of a client ends the wait.
+      long startNanos = System.nanoTime();
       Awaitility.await()
           .atMost(Duration.ofMinutes(10))
-          .pollInterval(Duration.ofMillis(500))
+          .pollInterval((polls, _) -> until(startNanos + polls * 500_000_000L))
           .pollInSameThread()
           .until(() -> {
             for (var sent :
@@ -101,6 +102,10 @@ class TrafficBalancingIT {
     } finally {
       readers.forEach(KafkaConsumer::close);
     }
+  }
+
+  private static Duration until(long dueNanos) {
+    return Duration.ofNanos(Math.max(0, dueNanos - System.nanoTime()));
   }
 
   private static List<String> ledBy(Admin admin, int broker) throws Exception {
