@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -180,6 +181,9 @@ class ShareResponsesIT {
         }
       }
       var worker = queue.consumer();
+      List<Exception> rejections = new ArrayList<>();
+      worker.setAcknowledgementCommitCallback(
+          (_, error) -> Optional.ofNullable(error).ifPresent(rejections::add));
       int lastDeliveries = 0;
       int polls = 0;
       boolean hasNewRecord = false;
@@ -199,6 +203,7 @@ class ShareResponsesIT {
         assertThat(polls).isLessThan(backlog / 100);
       }
       commit(worker);
+      assertThat(rejections).as("the errors of acknowledgements").isEmpty();
       assertThat(queue.awaitCompleted(backlog + 1).failed()).isZero();
     }
   }
