@@ -2,10 +2,17 @@ package io.dure.text;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /** Quotes text for a command that a user copies into a shell. */
 public final class ShellWord {
   private ShellWord() {}
+
+  /** Returns a command line with each of the words quoted. */
+  public static String join(List<String> words) {
+    return words.stream().map(ShellWord::quote).collect(Collectors.joining(" "));
+  }
 
   /**
    * Returns the text as a single word that the shell passes on unchanged. The result has no control

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class ShellWordTest {
@@ -28,7 +27,7 @@ class ShellWordTest {
             "주문",
             "a\nb\u001b[2J'\\n1",
             Character.toString(0x202e) + "abc" + Character.toString(0x9b));
-    String words = texts.stream().map(ShellWord::quote).collect(Collectors.joining(" "));
+    String words = ShellWord.join(texts);
 
     Process bash = new ProcessBuilder("bash").redirectErrorStream(true).start();
     try (var script = bash.getOutputStream()) {

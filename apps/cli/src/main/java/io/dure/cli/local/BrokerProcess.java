@@ -17,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
 
 /**
  * A broker that runs as a child process, started with {@code ./dure start}. The launcher replaces
@@ -167,7 +166,7 @@ public final class BrokerProcess {
 
   /** Returns the broker's command line, shell-quoted and independent of the working directory. */
   public String command() {
-    return command.stream().map(ShellWord::quote).collect(Collectors.joining(" "));
+    return ShellWord.join(command);
   }
 
   public int node() {

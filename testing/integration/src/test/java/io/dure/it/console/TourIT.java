@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
@@ -152,13 +151,10 @@ class TourIT {
         [[ "$*" == *--timeout* ]] || set -- "$@" --timeout 60000
         exec %2$s "$@" -b 127.0.0.1:%3$d
         """
-            .formatted(quote(Launcher.broker()), quote(Launcher.command()), firstPort);
+            .formatted(
+                ShellWord.join(Launcher.broker()), ShellWord.join(Launcher.command()), firstPort);
     Path launcher = Files.writeString(directory.resolve("dure"), script);
     assertThat(launcher.toFile().setExecutable(true)).isTrue();
-  }
-
-  private static String quote(List<String> command) {
-    return command.stream().map(ShellWord::quote).collect(Collectors.joining(" "));
   }
 
   private String withPorts(String text) {

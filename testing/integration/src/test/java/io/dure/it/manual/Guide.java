@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Runs the commands of a page of the manual. In a {@code console} block, a command starts with
@@ -55,14 +54,10 @@ final class Guide {
             exec %s "$@"
             """
                 .formatted(
-                    quote(Launcher.broker()),
-                    quote(Launcher.fromClasses("io.dure.server.RecoverMain")),
-                    quote(Launcher.command())));
+                    ShellWord.join(Launcher.broker()),
+                    ShellWord.join(Launcher.fromClasses("io.dure.server.RecoverMain")),
+                    ShellWord.join(Launcher.command())));
     assertThat(launcher.toFile().setExecutable(true)).isTrue();
-  }
-
-  static String quote(List<String> command) {
-    return command.stream().map(ShellWord::quote).collect(Collectors.joining(" "));
   }
 
   /** Returns the code blocks in a language below a heading, which includes its {@code #} signs. */

@@ -7,6 +7,7 @@ import io.dure.it.fixture.ClusterFork;
 import io.dure.it.fixture.Launcher;
 import io.dure.it.fixture.SmallVolume;
 import io.dure.test.FreePorts;
+import io.dure.text.ShellWord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,7 +64,7 @@ class GuidesIT {
               .getFirst()
               .replace(
                   "java -cp 'lib/*' Invoicer.java",
-                  Guide.quote(Launcher.fromClasses("Invoicer.java")));
+                  ShellWord.join(Launcher.fromClasses("Invoicer.java")));
       guide.follow("## Run it");
       Process program = guide.start(command, directory.resolve("first.log"));
       try {

@@ -11,7 +11,6 @@ import io.dure.text.ShellWord;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -32,8 +31,7 @@ class QueueCommandsIT {
   void startOneBroker(@TempDir Path temporary) throws Exception {
     directory = temporary;
     cluster = ClusterFork.start(1, directory, "group.share.min.record.lock.duration.ms=1000");
-    String command =
-        Launcher.command().stream().map(ShellWord::quote).collect(Collectors.joining(" "));
+    String command = ShellWord.join(Launcher.command());
     Path launcher = directory.resolve("dure");
     Files.writeString(
         launcher,

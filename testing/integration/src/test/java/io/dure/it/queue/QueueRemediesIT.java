@@ -11,7 +11,6 @@ import io.dure.it.fixture.ShareQueue;
 import io.dure.text.ShellWord;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,11 +26,7 @@ class QueueRemediesIT {
         var queue = new ShareQueue(cluster.bootstrap(), "later")) {
       function =
           "dure() { %s \"$@\" -b %s --timeout 40s; }; "
-              .formatted(
-                  Launcher.command().stream()
-                      .map(ShellWord::quote)
-                      .collect(Collectors.joining(" ")),
-                  cluster.bootstrap());
+              .formatted(ShellWord.join(Launcher.command()), cluster.bootstrap());
       runTheManual();
       repairDeliveryTimesWithoutWorkers(queue);
     }

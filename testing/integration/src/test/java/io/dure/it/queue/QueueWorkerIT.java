@@ -20,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -51,8 +50,7 @@ class QueueWorkerIT {
   void startThreeBrokers(@TempDir Path temporary) throws Exception {
     directory = temporary;
     cluster = ClusterFork.start(3, directory, "console=127.0.0.1:0");
-    String command =
-        Launcher.command().stream().map(ShellWord::quote).collect(Collectors.joining(" "));
+    String command = ShellWord.join(Launcher.command());
     Path launcher = directory.resolve("dure");
     Files.writeString(
         launcher,
