@@ -28,7 +28,7 @@ final class Guide {
 
   /** These commands are repeated until the cluster has reached the state that the page shows. */
   private static final Pattern READ_ONLY =
-      Pattern.compile("^\\./dure (doctor|status|\\w+ (describe|list))");
+      Pattern.compile("^\\./dure (doctor|status|\\w+ (describe|list|verify))");
 
   private final String text;
   private final Path directory;
@@ -66,10 +66,10 @@ final class Guide {
     String rest = text.substring(text.indexOf(heading + "\n"));
     String section = heading.startsWith("## ") ? rest.split("\n## ", 2)[0] : rest;
     List<String> blocks =
-        Pattern.compile("(?ms)^```" + language + "\\n(.*?)^```")
+        Pattern.compile("(?ms)^ *```" + language + "\\n(.*?)^ *```")
             .matcher(section)
             .results()
-            .map(it -> it.group(1))
+            .map(it -> it.group(1).stripTrailing().stripIndent() + "\n")
             .toList();
     assertThat(blocks).as("the %s blocks of %s", language, heading).isNotEmpty();
     return blocks;
@@ -79,11 +79,32 @@ final class Guide {
   void follow(String heading) throws Exception {
     for (String step : String.join("", blocks(heading, "console")).split("(?m)^(?=\\$ )", -1)) {
       String[] parts = step.substring("$ ".length()).split("\n", 2);
-      if (READ_ONLY.matcher(parts[0]).find()) {
-        await().pollInSameThread().atMost(TIMEOUT).untilAsserted(() -> run(parts[0], parts[1]));
-      } else {
-        run(parts[0], parts[1]);
-      }
+      step(parts[0], parts[1]);
+    }
+  }
+
+  /** Runs each line of the {@code sh} blocks below a heading. */
+  void runBlocks(String heading) throws Exception {
+    runLines(String.join("", blocks(heading, "sh")));
+  }
+
+  /** Runs each line as a command that must succeed. */
+  void runLines(String commands) throws Exception {
+    for (String command : commands.lines().toList()) {
+      step(command, "");
+    }
+  }
+
+  /** Repeats a command until its output has the lines shown. */
+  void awaitOutput(String command, String shown) {
+    await().pollInSameThread().atMost(TIMEOUT).untilAsserted(() -> run(command, shown));
+  }
+
+  private void step(String command, String shown) throws Exception {
+    if (READ_ONLY.matcher(command).find()) {
+      awaitOutput(command, shown);
+    } else {
+      run(command, shown);
     }
   }
 
