@@ -15,7 +15,7 @@ public abstract class DefaultTimeout implements IDefaultValueProvider {
     this.value = value;
   }
 
-  /** Covers the broker's requests to the controller, and to a mirror's source or a backup. */
+  /** Covers the broker's requests to other brokers, and to a mirror's source or a backup. */
   public static final class OfRequest extends DefaultTimeout {
     public OfRequest() {
       super("90s");

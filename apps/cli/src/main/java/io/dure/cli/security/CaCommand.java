@@ -5,6 +5,7 @@ import static io.dure.text.ProgramName.DURE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.DefaultTimeout;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
@@ -104,6 +105,7 @@ public final class CaCommand {
 
   @Command(
       name = "add",
+      defaultValueProvider = DefaultTimeout.OfRequest.class,
       mixinStandardHelpOptions = true,
       description = "Create a new CA, which all brokers trust in addition to the current one.")
   static final class Add implements Callable<Integer> {
@@ -181,6 +183,7 @@ public final class CaCommand {
 
   @Command(
       name = "use",
+      defaultValueProvider = DefaultTimeout.OfRequest.class,
       mixinStandardHelpOptions = true,
       description = "Reissue all broker certificates from a trusted CA.")
   static final class Use implements Callable<Integer> {
@@ -209,6 +212,7 @@ public final class CaCommand {
 
   @Command(
       name = "drop",
+      defaultValueProvider = DefaultTimeout.OfRequest.class,
       mixinStandardHelpOptions = true,
       description = "Stop trusting a CA on all brokers.")
   static final class Drop implements Callable<Integer> {

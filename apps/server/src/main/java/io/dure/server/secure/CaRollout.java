@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -40,16 +41,14 @@ public final class CaRollout implements CertificateAuthorities {
    * The timeout for a step, which writes files and loads certificates. It is shorter than the
    * command's timeout.
    */
-  private static final long APPLY_TIMEOUT_MS = 4_500;
+  private static final long APPLY_TIMEOUT_MS = 20_000;
 
   /**
-   * The times at which a drop request is sent, relative to the first attempt. A drop closes the
-   * inter-node connections that were opened with the CA's certificates, so a request or its
-   * response may be lost.
+   * The interval at which a drop is repeated. A drop closes the inter-node connections that were
+   * opened with the CA's certificates, so requests and responses are lost until the nodes have
+   * reconnected.
    */
-  private static final List<Long> DROP_ATTEMPTS_MS = List.of(0L, 1_000L, 2_500L);
-
-  private static final List<Long> ONCE = List.of(0L);
+  private static final long DROP_INTERVAL_MS = 1_000;
 
   private final NodeClient client;
   private final Supplier<ClusterImage> image;
@@ -73,7 +72,7 @@ public final class CaRollout implements CertificateAuthorities {
   public synchronized AdminRequest.Authorities execute(Step step, String name)
       throws AdminRejection {
     try {
-      Responses responses = requestAll(Optional.empty(), ONCE, QUERY_TIMEOUT_MS);
+      Responses responses = requestAll(Optional.empty(), QUERY_TIMEOUT_MS, QUERY_TIMEOUT_MS);
       if (step == Step.SHOW) {
         return describe(responses);
       }
@@ -89,7 +88,7 @@ public final class CaRollout implements CertificateAuthorities {
       Responses after =
           requestAll(
               Optional.of(next.keyPem() + next.certificatePem()),
-              step == Step.DROP ? DROP_ATTEMPTS_MS : ONCE,
+              step == Step.DROP ? DROP_INTERVAL_MS : APPLY_TIMEOUT_MS,
               APPLY_TIMEOUT_MS);
       if (!after.missing().isEmpty()) {
         String text = "this step did not complete on all brokers, so run it again: ";
@@ -108,10 +107,10 @@ public final class CaRollout implements CertificateAuthorities {
    * Sends the request to all nodes in parallel.
    *
    * @param authorities the CAs to install, as PEM text; empty to change nothing
-   * @param attemptsMs the times at which the request is sent to a node that has not responded yet
+   * @param intervalMs the interval at which the request is sent to a node that has not responded
+   *     yet
    */
-  private Responses requestAll(
-      Optional<String> authorities, List<Long> attemptsMs, long timeoutMs) {
+  private Responses requestAll(Optional<String> authorities, long intervalMs, long timeoutMs) {
     var request = new PeerRequest.Authorities(authorities);
     var answers = new ConcurrentHashMap<NodeId, Optional<Response>>();
     List<Thread> threads =
@@ -121,7 +120,10 @@ public final class CaRollout implements CertificateAuthorities {
                     .start(() ->
                         answers.put(
                             broker.node(),
-                            requestWithRetries(broker.node(), request, attemptsMs, timeoutMs))))
+                            firstResponse(
+                                leftMs -> client.request(broker.node(), request, leftMs),
+                                intervalMs,
+                                timeoutMs))))
             .toList();
     for (Thread each : threads) {
       try {
@@ -132,8 +134,8 @@ public final class CaRollout implements CertificateAuthorities {
       }
     }
     var responses = new Responses(new TreeMap<>(), new TreeMap<>());
-    answers.forEach((node, requestWithRetries) -> {
-      switch (requestWithRetries.orElse(new Rejected(""))) {
+    answers.forEach((node, response) -> {
+      switch (response.orElse(new Rejected(""))) {
         case Rejected(String reason) -> responses.missing().put(node.value(), reason);
         case Trusted(String pem) -> {
           try {
@@ -147,16 +149,22 @@ public final class CaRollout implements CertificateAuthorities {
     return responses;
   }
 
-  private Optional<Response> requestWithRetries(
-      NodeId node, PeerRequest.Authorities request, List<Long> attemptsMs, long timeoutMs) {
-    var first = new CompletableFuture<Optional<Response>>();
-    for (long atMs : attemptsMs) {
-      // Earlier attempts remain pending, because the node may just be slow.
+  /**
+   * Starts an attempt in each interval, until one has a response or the timeout has elapsed.
+   * Earlier attempts remain pending, because the node may just be slow.
+   *
+   * @param attempt sends the request, and waits for at most the given milliseconds
+   */
+  static <R> Optional<R> firstResponse(
+      LongFunction<Optional<R>> attempt, long intervalMs, long timeoutMs) {
+    var first = new CompletableFuture<Optional<R>>();
+    for (long atMs = 0; atMs < timeoutMs; atMs += intervalMs) {
+      long leftMs = timeoutMs - atMs;
       CompletableFuture.delayedExecutor(atMs, TimeUnit.MILLISECONDS, Thread::startVirtualThread)
           .execute(() -> {
             if (!first.isDone()) {
-              Optional<Response> response = client.request(node, request, timeoutMs - atMs);
-              if (response.isPresent() || atMs == attemptsMs.getLast()) {
+              Optional<R> response = attempt.apply(leftMs);
+              if (response.isPresent() || leftMs <= intervalMs) {
                 first.complete(response);
               }
             }
