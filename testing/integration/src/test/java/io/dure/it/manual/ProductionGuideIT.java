@@ -39,6 +39,7 @@ class ProductionGuideIT {
   @Tag("soak")
   void clusterIsRecoveredFromEachLoss() throws Exception {
     Guide guide = setUpCluster();
+    guide.follow("## 5. Try a restore");
     guide.follow("## Checklist");
     guide.run("./dure topic create old && ./dure produce old -m x && ./dure topic delete old", "");
     awaitInSync(guide);
