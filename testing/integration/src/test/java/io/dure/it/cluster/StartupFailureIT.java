@@ -2,6 +2,7 @@ package io.dure.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.ClusterIds;
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
 import io.dure.config.Feature;
@@ -121,9 +122,10 @@ class StartupFailureIT {
     try (Stream<String> lines = Files.lines(data.resolve("meta.properties"))) {
       return lines
           .filter(line -> line.startsWith("cluster.id="))
+          .map(line -> UUID.fromString(line.substring("cluster.id=".length())))
+          .map(ClusterIds::text)
           .findFirst()
-          .orElseThrow()
-          .substring("cluster.id=".length());
+          .orElseThrow();
     }
   }
 
