@@ -69,38 +69,48 @@ public final class CaRollout implements CertificateAuthorities {
       SortedMap<Integer, TrustedCas> nodes, SortedMap<Integer, String> missing) {}
 
   @Override
-  public synchronized AdminRequest.Authorities execute(Step step, String name)
-      throws AdminRejection {
+  public AdminRequest.Authorities execute(Step step, String name) throws AdminRejection {
     try {
-      Responses responses = requestAll(Optional.empty(), QUERY_TIMEOUT_MS, QUERY_TIMEOUT_MS);
-      if (step == Step.SHOW) {
-        return describe(responses);
-      }
-      if (!responses.missing().isEmpty()) {
-        throw new AdminRejection("nothing was changed: " + reasons(responses));
-      }
-      TrustedCas next =
-          switch (step) {
-            case ADD -> CaRotation.add(responses.nodes(), Instant.ofEpochMilli(wallMs.getAsLong()));
-            case USE -> CaRotation.use(responses.nodes(), name);
-            case DROP, SHOW -> CaRotation.drop(responses.nodes(), name);
-          };
-      Responses after =
-          requestAll(
-              Optional.of(next.keyPem() + next.certificatePem()),
-              step == Step.DROP ? DROP_INTERVAL_MS : APPLY_TIMEOUT_MS,
-              APPLY_TIMEOUT_MS);
-      if (!after.missing().isEmpty()) {
-        String text = "this step did not complete on all brokers, so run it again: ";
-        throw new AdminRejection(
-            new Denial(WireError.INVALID_REQUEST, text + reasons(after), true));
-      }
-      return describe(after);
+      return describe(step == Step.SHOW ? query() : change(step, name));
     } catch (CaRotation.Rejected e) {
       throw new AdminRejection(String.valueOf(e.getMessage()));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("cannot create a CA", e);
     }
+  }
+
+  private Responses query() {
+    return requestAll(Optional.empty(), QUERY_TIMEOUT_MS, QUERY_TIMEOUT_MS);
+  }
+
+  /** Runs one step at a time. A query does not wait for it, because its timeout is shorter. */
+  private synchronized Responses change(Step step, String name)
+      throws AdminRejection, CaRotation.Rejected, GeneralSecurityException {
+    Responses before = query();
+    if (!before.missing().isEmpty()) {
+      throw new AdminRejection("nothing was changed: " + reasons(before));
+    }
+    TrustedCas next =
+        switch (step) {
+          case ADD -> CaRotation.add(before.nodes(), Instant.ofEpochMilli(wallMs.getAsLong()));
+          case USE -> CaRotation.use(before.nodes(), name);
+          case DROP -> CaRotation.drop(before.nodes(), name);
+          case SHOW -> throw new IllegalArgumentException("not a change: " + step);
+        };
+    Responses after =
+        requestAll(
+            Optional.of(next.keyPem() + next.certificatePem()),
+            step == Step.DROP ? DROP_INTERVAL_MS : APPLY_TIMEOUT_MS,
+            APPLY_TIMEOUT_MS);
+    if (!after.missing().isEmpty()) {
+      // A node may have applied the step although its response was lost.
+      String text =
+          ("not all brokers confirmed this step: %s. Then check with %s ca show, and repeat the"
+                  + " step if a broker has missed it")
+              .formatted(reasons(after), DURE);
+      throw new AdminRejection(new Denial(WireError.INVALID_REQUEST, text, true));
+    }
+    return after;
   }
 
   /**

@@ -156,7 +156,10 @@ class RollingSecurityIT {
       assertThat(ca(cluster, "use", second).names()).containsExactly(second, first);
       killBrokerDuringStep(cluster, "drop", first);
 
-      assertThat(ca(cluster, "drop", first).names()).containsExactly(second);
+      if (assertSuccess(cluster.dure("admin", "", "ca", "show")).out().contains(first)) {
+        ca(cluster, "drop", first);
+      }
+      assertThat(ca(cluster, "show").names()).containsExactly(second);
       assertSuccess(cluster.dure("admin", "a record\n", "produce", "orders"));
     }
   }
@@ -259,7 +262,13 @@ class RollingSecurityIT {
     } else {
       assertSuccess(cluster.dure("admin", "", command));
     }
-    assertSuccess(cluster.dure("admin", "", "topic", "list"));
-    assertThat(cluster.dure("old", "", "topic", "list").errors()).contains("Authentication failed");
+    DureProcess.Result listed = cluster.dure("admin", "", "topic", "list");
+    assertThat(listed.out())
+        .as(() -> listed.errors() + cluster.broker(1).logTail())
+        .contains("orders");
+    assertSuccess(listed);
+    assertThat(cluster.dure("old", "", "topic", "list").errors())
+        .as(cluster.broker(1)::logTail)
+        .contains("Authentication failed");
   }
 }
