@@ -21,6 +21,9 @@ final class ReportedSettings {
   private final Map<NodeId, DescribeSettings.Response> reported = new HashMap<>();
   private final Set<NodeId> requested = new HashSet<>();
 
+  /** The nodes for which a request has ended, with or without a response. */
+  private final Set<NodeId> tried = new HashSet<>();
+
   ReportedSettings(BackupServices services) {
     this.services = services;
   }
@@ -31,11 +34,13 @@ final class ReportedSettings {
     for (BrokerImage broker : image.brokers()) {
       NodeId node = broker.node();
       if (image.isLive(node) && requested.add(node)) {
-
         services
             .request(node, new DescribeSettings())
             .accept(it -> reported.put(node, it))
-            .andAlways(() -> requested.remove(node));
+            .andAlways(() -> {
+              requested.remove(node);
+              tried.add(node);
+            });
       }
     }
   }
@@ -45,11 +50,12 @@ final class ReportedSettings {
     Set<NodeId> nodes = new HashSet<>(image.voters());
     image.brokers().forEach(it -> nodes.add(it.node()));
     reported.keySet().retainAll(nodes);
+    tried.retainAll(nodes);
     return new SettingRules.Readings(
         BackupKeys.RETENTION_MS.in(image.configs().ofAllBrokers()),
         image.backup().history().retentionMs(),
         nodes,
         Map.copyOf(reported),
-        !reported.keySet().containsAll(requested));
+        nodes.stream().anyMatch(it -> image.isLive(it) && !tried.contains(it)));
   }
 }

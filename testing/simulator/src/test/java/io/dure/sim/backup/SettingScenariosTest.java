@@ -3,12 +3,14 @@ package io.dure.sim.backup;
 import static io.dure.sim.backup.ScriptedCluster.RETENTION_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.backup.MemoryBuckets;
 import io.dure.base.NodeId;
 import io.dure.config.BackupKeys;
 import io.dure.controller.api.Command;
 import io.dure.metadata.ConfigResource;
 import io.dure.model.BackupStatus;
 import io.dure.rpc.BackupAdminRequest;
+import io.dure.rpc.BackupRequest;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,7 +21,7 @@ class SettingScenariosTest {
   private final ScriptedCluster site = ScriptedCluster.of(3);
   private final NodeId other = site.node(1);
 
-  private BackupStatus status() {
+  private static BackupStatus status(ScriptedCluster site) {
     return site.call(() -> site.brokers.call(new BackupAdminRequest.DescribeBackup()));
   }
 
@@ -35,7 +37,7 @@ class SettingScenariosTest {
     site.restartWith(BackupKeys.RETENTION_MS, 3_600_000, List.of(other));
     StoredPoint point = site.point();
     passShorterRetention();
-    assertThat(status().settingNotices())
+    assertThat(status(site).settingNotices())
         .singleElement()
         .asString()
         .contains("3600000 on " + other.value());
@@ -47,7 +49,7 @@ class SettingScenariosTest {
     passShorterRetention();
 
     assertThat(point.exists()).isTrue();
-    assertThat(status().retentionMs()).isEqualTo(3_600_000);
+    assertThat(status(site).retentionMs()).isEqualTo(3_600_000);
   }
 
   @Test
@@ -64,7 +66,27 @@ class SettingScenariosTest {
     passShorterRetention();
 
     assertThat(point.exists()).isFalse();
-    assertThat(status().settingNotices()).isEmpty();
+    assertThat(status(site).settingNotices()).isEmpty();
+  }
+
+  @Test
+  void brokerThatJoinsBetweenPointsIsReportedOnlyWhenItIsOffline() {
+    // The first point records no retention if it is taken before the settings are reported.
+    var growing = new ScriptedCluster(1, 3, new MemoryBuckets());
+    growing.pause((_, request) -> request instanceof BackupRequest.DescribeSettings);
+    growing.start().resume();
+    NodeId added = new NodeId(4);
+
+    growing.cluster.start(added);
+    growing.await("the new broker", () -> growing.image().isLive(added));
+    assertThat(status(growing).settingNotices()).isEmpty();
+
+    growing.cluster.stop(added);
+    growing.await("its shutdown", () -> !growing.image().isLive(added));
+    assertThat(status(growing).settingNotices())
+        .singleElement()
+        .asString()
+        .contains("4 is unknown");
   }
 
   @Test
@@ -73,7 +95,7 @@ class SettingScenariosTest {
     site.restartWith(BackupKeys.SECRET, "another", List.of(site.node(2)));
     site.point();
 
-    assertThat(status().settingNotices())
+    assertThat(status(site).settingNotices())
         .singleElement()
         .asString()
         .contains("none on", "secret 1 on", "secret 2 on");
