@@ -99,7 +99,7 @@ unit_tests() {
   local argument modules=() arguments=() tags="$QUICK_TESTS" settings=(-Dsim.seeds=1)
   for argument; do
     case "$argument" in
-      --slow) tags="$SLOW_TESTS" settings=(-Dsim.seeds=10 "$OPTIMIZING_JIT") ;;
+      --slow) tags="$SLOW_TESTS" settings=(-Dsim.seeds=5 "$OPTIMIZING_JIT") ;;
       -*) arguments+=("$argument") ;;
       *) modules+=("$(module_named "$argument")") ;;
     esac

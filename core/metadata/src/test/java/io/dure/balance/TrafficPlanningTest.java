@@ -121,7 +121,7 @@ class TrafficPlanningTest {
   }
 
   /** Each broker has ten topics with 1 to 12 partitions, 1 to 10 readers and log-normal rates. */
-  @Tag("slow")
+  @Tag("soak")
   @ParameterizedTest
   @CsvSource({"3, 1.09, 1.17", "6, 1.17, 1.38", "12, 1.22, 1.67"})
   void syntheticClustersReachTheirTargets(int brokers, double median, double ninetieth) {

@@ -89,7 +89,7 @@ class LoadBalancingTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("soak")
   void evenLoadCausesNoReassignment() {
     create(1);
     List<List<NodeId>> before = replicas();

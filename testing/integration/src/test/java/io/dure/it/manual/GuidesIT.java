@@ -3,6 +3,7 @@ package io.dure.it.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import io.dure.it.fixture.ClusterFork;
 import io.dure.it.fixture.Launcher;
 import io.dure.it.fixture.SmallVolume;
@@ -31,6 +32,7 @@ class GuidesIT {
   }
 
   @Test
+  @Tag("soak")
   void topicsAndClients() throws Exception {
     try (var cluster = ClusterFork.start(3, directory)) {
       Guide topics = guide("develop/topics.md", cluster.bootstrap());

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the guide to production with loopback addresses, and then loses disks. */
+@Tag("soak")
 class ProductionGuideIT {
   @TempDir Path directory;
 
@@ -31,12 +32,6 @@ class ProductionGuideIT {
   }
 
   @Test
-  void clusterIsSecureAndBackedUp() throws Exception {
-    setUpCluster().follow("## 5. Try a restore");
-  }
-
-  @Test
-  @Tag("soak")
   void clusterIsRecoveredFromEachLoss() throws Exception {
     Guide guide = setUpCluster();
     guide.follow("## 5. Try a restore");
