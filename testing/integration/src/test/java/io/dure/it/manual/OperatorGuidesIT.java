@@ -2,6 +2,7 @@ package io.dure.it.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.it.fixture.BrokerFork;
 import io.dure.it.fixture.SecureFork;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,6 +10,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak")
 class OperatorGuidesIT {
   private static final String READ_ORDERS = "./dure consume orders --to-end";
+  private static final Pattern CA_NAME = Pattern.compile("\\b[0-9a-f]{8}\\b");
 
   @TempDir Path directory;
 
@@ -129,6 +133,100 @@ class OperatorGuidesIT {
     assertThat(guide.run(READ_ORDERS, "")).endsWith("{\"total\": 107, \"items\": []}\nrejected\n");
   }
 
+  @Test
+  void protobufIsConvertedWithoutARegistry() throws Exception {
+    startPrimary(1);
+    Files.writeString(
+        Files.createDirectory(directory.resolve("shop")).resolve("order.proto"),
+        """
+        syntax = "proto3";
+        message Customer { string name = 1; }
+        message Order { int64 id = 1; Customer customer = 2; }
+        """);
+    Guide guide = guide("develop/schemas.md");
+    List<String> commands =
+        guide.blocks("## Protobuf without a registry", "sh").getFirst().lines().toList();
+
+    guide.runLines(commands.getLast());
+    guide.runLines(commands.getLast().replace("42", "43, \"customer\": {\"name\": \"Ann\"}"));
+
+    assertThat(guide.run(commands.getFirst() + " --to-end", "").lines())
+        .singleElement()
+        .asString()
+        .contains("43", "Ann");
+  }
+
+  /** The source is a Dure cluster here; {@code ./dev accept mirror} migrates from Kafka. */
+  @Test
+  void sourceIsCopiedFencedAndReplaced() throws Exception {
+    SecureFork source = startPrimary(1);
+    source.create("shop", "--write", "orders");
+    start("new", 1);
+    String admin = source.client("admin").toString();
+    Guide guide =
+        new Guide(
+            "data/migrate.md",
+            directory,
+            Map.of("DURE_PROFILE", "new"),
+            text ->
+                withoutTerminal(text)
+                    .replace("admin.properties", admin)
+                    .replace("--from kafka-1:9092", "--from kafka-1:9092 --source-config " + admin)
+                    .replace("kafka-1:9092", source.address(1)));
+    guide.runLines("./dure user create shop");
+
+    guide.runBlocks("## Procedure");
+
+    guide.run(
+        "./dure produce orders -m late --command-config " + source.client("shop"), "error: ...");
+    guide.runLines("./dure produce orders -m rice --command-config shop.properties");
+    assertThat(guide.run(READ_ORDERS, "")).isEqualTo("tea\nrice\n");
+  }
+
+  @Test
+  void caIsRotated() throws Exception {
+    startPrimary(2);
+    Guide guide = guide("secure/tls.md", Map.of("~/.config", "config", "/prod.", "/primary."));
+    guide.runLines(
+        "./dure user create billing --read orders && cp billing.properties old.properties");
+    String[] steps = guide.blocks("### Rotating the CA", "sh").getFirst().split("\n", 2);
+
+    List<String> names =
+        CA_NAME.matcher(guide.run(steps[0], "")).results().map(MatchResult::group).toList();
+    guide.runLines(steps[1].replace("1a2b3c4d", names.get(0)).replace("5e6f7a8b", names.get(1)));
+
+    guide.run(READ_ORDERS + " --command-config billing.properties", "tea");
+    guide.run(READ_ORDERS + " --command-config old.properties", "error: TLS handshake ...");
+  }
+
+  @Test
+  void ownCertificatesAreAccepted() throws Exception {
+    Guide guide =
+        new Guide(
+            "secure/tls.md",
+            directory,
+            Map.of(),
+            text ->
+                text.replace("10.0.0.1", "127.0.0.1").replace("/etc/dure", directory.toString()));
+    String heading = "## Using your own certificates";
+    String script = guide.blocks(heading, "sh").getFirst();
+    String forClient = script.split("\n", 2)[1].replace("broker-1", "billing");
+    guide.run("set -e\n" + script + forClient, "");
+    List<String> settings = guide.blocks(heading, "properties");
+    Path config = Files.writeString(directory.resolve("broker.properties"), settings.getFirst());
+    Files.writeString(directory.resolve("client.properties"), settings.getLast());
+
+    var options = List.of("--config", config.toString(), "--listen", "SSL://127.0.0.1:0");
+    BrokerFork broker = BrokerFork.start(1, 0, directory, options);
+    try {
+      String connection = " --command-config client.properties -b " + broker.address();
+      guide.runLines("./dure produce orders --create -m tea" + connection);
+      guide.run(READ_ORDERS + connection, "tea");
+    } finally {
+      broker.kill();
+    }
+  }
+
   private SecureFork startPrimary(int brokers, String... options) throws Exception {
     SecureFork cluster = start("primary", brokers, options);
     guide("README.md").runLines("./dure topic create orders -p 1 && ./dure produce orders -m tea");
@@ -160,9 +258,12 @@ class OperatorGuidesIT {
           for (var placeholder : placeholders.entrySet()) {
             text = text.replace(placeholder.getKey(), placeholder.getValue());
           }
-          return text.replace(" --watch", "")
-              .replaceAll(
-                  "dure (mirror (failover|promote)|backup restore|upgrade finalize)", "$0 --yes");
+          return withoutTerminal(text);
         });
+  }
+
+  private static String withoutTerminal(String page) {
+    return page.replace(" --watch", "")
+        .replaceAll("dure (mirror (failover|promote)|backup restore|upgrade finalize)", "$0 --yes");
   }
 }
