@@ -83,7 +83,12 @@ public final class BrokerProcess {
       PrivateFiles.createDirectory(plan.data());
       var broker = new BrokerProcess(plan, command, log);
       broker.process.getOutputStream().close();
-      Thread.ofVirtual().name("broker-" + plan.node() + "-output").start(broker::watchOutput);
+      // A virtual thread would occupy a carrier while it waits for the pipe. With as many brokers
+      // as processors, the next broker's output might then never be read.
+      Thread.ofPlatform()
+          .daemon()
+          .name("broker-" + plan.node() + "-output")
+          .start(broker::watchOutput);
       return broker;
     } catch (IOException e) {
       throw new UncheckedIOException(

@@ -64,6 +64,22 @@ class BrokerProcessesTest {
     assertThat(broker.command()).containsPattern(" --data '?/"); // a path with spaces is quoted
   }
 
+  /** Virtual threads that wait for pipes can keep all later virtual threads from running. */
+  @Test
+  void outputIsReadByAPlatformThread() throws Exception {
+    BrokerProcess broker = start(processes("echo ready node=7; exec sleep 60"), 7);
+    try {
+      broker.awaitReady(60_000);
+
+      assertThat(Thread.getAllStackTraces().keySet())
+          .filteredOn(Thread::isDaemon)
+          .extracting(Thread::getName)
+          .contains("broker-7-output");
+    } finally {
+      broker.kill();
+    }
+  }
+
   @Test
   void noBrokerIsStartedDuringShutdown() throws Exception {
     BrokerProcesses processes = processes("exec sleep 60");
