@@ -6,7 +6,10 @@ import io.dure.controller.api.Command;
 import io.dure.metadata.PartitionImage;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.QueueReport;
+import io.dure.rpc.ShareRequest.ListSummaries;
+import io.dure.rpc.ShareSummary;
 import io.dure.runtime.loop.Async;
+import io.dure.sim.broker.CompleteBrokers;
 import io.dure.sim.queue.History;
 import io.dure.sim.queue.QueueProfile;
 import io.dure.sim.store.FaultyStore;
@@ -23,6 +26,8 @@ record LocalMoves(Run run, Workload workload, Model model) {
 
   /** The time in which a record usually leaves the disks. */
   private static final long OFFLOAD_MS = 1_300;
+
+  private static final long LOOKUP_MS = 20;
 
   private Site site() {
     return workload.site;
@@ -123,6 +128,8 @@ record LocalMoves(Run run, Workload workload, Model model) {
         "a delayed record is written",
         () -> workload.writer.writeUnrelated(jobs, OptionalLong.of(OFFLOAD_MS)));
     run.await(jobs + " is offloaded", () -> site().localStart(jobs) > end);
+    // A record whose scan is not stored is backlog, which a new leader must read in order.
+    run.await("the queue has stored its scan of the delayed record", () -> scannedEnd(jobs) > end);
     site().awaitHealthy();
     NodeId leader = site().awaitLeader(jobs);
     site().log(() -> "loses its store");
@@ -146,6 +153,31 @@ record LocalMoves(Run run, Workload workload, Model model) {
     site().store.setFaults(run.profile().backup().faults());
     workload.resumeInput();
     run.coverage().count(Move.OUTAGE);
+  }
+
+  /** Returns the end of the scanned offsets at the queue's coordinator, or -1 if it is unknown. */
+  private long scannedEnd(Partition partition) {
+    var request = new ListSummaries(QueueProfile.GROUP);
+    List<ListSummaries.Response> responses = new ArrayList<>();
+    for (CompleteBrokers.Broker broker : site().brokers.alive()) {
+      long deadlineMs = broker.view().nowMs() + LOOKUP_MS;
+      broker
+          .view()
+          .requests()
+          .request(
+              broker.sim().id(),
+              request,
+              deadlineMs,
+              Runnable::run,
+              it -> it.ifPresent(responses::add));
+    }
+    run.scheduler().runForMs(LOOKUP_MS);
+    return responses.stream()
+        .flatMap(
+            it -> it.partitions().getOrDefault(site().idOf(partition), Optional.empty()).stream())
+        .mapToLong(ShareSummary::end)
+        .max()
+        .orElse(-1);
   }
 
   private QueueReport describeQueue() {
