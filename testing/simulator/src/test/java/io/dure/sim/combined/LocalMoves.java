@@ -1,6 +1,7 @@
 package io.dure.sim.combined;
 
 import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.controller.api.Command;
 import io.dure.metadata.PartitionImage;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The moves within one cluster, during which the applications keep running. */
@@ -26,8 +28,6 @@ record LocalMoves(Run run, Workload workload, Model model) {
 
   /** The time in which a record usually leaves the disks. */
   private static final long OFFLOAD_MS = 1_300;
-
-  private static final long LOOKUP_MS = 20;
 
   private Site site() {
     return workload.site;
@@ -129,7 +129,7 @@ record LocalMoves(Run run, Workload workload, Model model) {
         () -> workload.writer.writeUnrelated(jobs, OptionalLong.of(OFFLOAD_MS)));
     run.await(jobs + " is offloaded", () -> site().localStart(jobs) > end);
     // A record whose scan is not stored is backlog, which a new leader must read in order.
-    run.await("the queue has stored its scan of the delayed record", () -> scannedEnd(jobs) > end);
+    awaitStoredScan(jobs, end);
     site().awaitHealthy();
     NodeId leader = site().awaitLeader(jobs);
     site().log(() -> "loses its store");
@@ -155,29 +155,33 @@ record LocalMoves(Run run, Workload workload, Model model) {
     run.coverage().count(Move.OUTAGE);
   }
 
-  /** Returns the end of the scanned offsets at the queue's coordinator, or -1 if it is unknown. */
-  private long scannedEnd(Partition partition) {
-    var request = new ListSummaries(QueueProfile.GROUP);
-    List<ListSummaries.Response> responses = new ArrayList<>();
-    for (CompleteBrokers.Broker broker : site().brokers.alive()) {
-      long deadlineMs = broker.view().nowMs() + LOOKUP_MS;
-      broker
-          .view()
-          .requests()
-          .request(
-              broker.sim().id(),
-              request,
-              deadlineMs,
-              Runnable::run,
-              it -> it.ifPresent(responses::add));
-    }
-    run.scheduler().runForMs(LOOKUP_MS);
-    return responses.stream()
-        .flatMap(
-            it -> it.partitions().getOrDefault(site().idOf(partition), Optional.empty()).stream())
-        .mapToLong(ShareSummary::end)
-        .max()
-        .orElse(-1);
+  /** Waits until the queue's coordinator has stored a scan that includes the offset. */
+  private void awaitStoredScan(Partition partition, long offset) {
+    List<ShareSummary> stored = new ArrayList<>();
+    run.await(
+        "the queue has stored its scan of offset " + offset,
+        () -> {
+          site().brokers.alive().forEach(it -> requestSummary(it, partition, stored::add));
+          return stored.stream().anyMatch(it -> it.end() > offset);
+        });
+  }
+
+  /** Only the coordinator responds with a summary. */
+  private void requestSummary(
+      CompleteBrokers.Broker broker, Partition partition, Consumer<ShareSummary> done) {
+    PartitionId id = site().idOf(partition);
+    broker
+        .view()
+        .requests()
+        .request(
+            broker.sim().id(),
+            new ListSummaries(QueueProfile.GROUP),
+            broker.view().nowMs() + run.timeoutMs(),
+            Runnable::run,
+            response ->
+                response
+                    .flatMap(it -> it.partitions().getOrDefault(id, Optional.empty()))
+                    .ifPresent(done));
   }
 
   private QueueReport describeQueue() {
