@@ -101,6 +101,7 @@ final class HeaderWalk {
         break;
       }
       cursor.verifyEpoch(logState.history());
+      cursor.verifyNotPadded(logState.history().start());
       sizeBytes = (int) longer;
       reached = cursor.endOffset();
       hasEmptyBatches |= cursor.records() == 0;

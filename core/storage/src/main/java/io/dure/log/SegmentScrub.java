@@ -134,6 +134,9 @@ public final class SegmentScrub implements AutoCloseable {
     int at = chunk.position();
     String flaw = BatchCheck.flaw(chunk, at, room, next, history);
     if (flaw.isEmpty()) {
+      flaw = BatchCheck.paddingFlaw(chunk, at, history.start());
+    }
+    if (flaw.isEmpty()) {
       int size = (int) BatchFormat.sizeBytes(chunk, at);
       if (content.isPresent()) {
         decodedBytes += content.get().check(chunk, at, decompressor);

@@ -47,6 +47,18 @@ public final class BatchCheck {
         : shape;
   }
 
+  /**
+   * Checks that a padded batch is below the start of the log. A repair writes it over damaged
+   * records that were deleted, and a later recovery can lose the start offset that hides it.
+   */
+  public static String paddingFlaw(ByteBuffer b, int at, long logStart) {
+    return EmptyBatch.isPadded(b, at) && BatchFormat.endOffset(b, at) > logStart
+        ? "the records at offset "
+            + BatchFormat.baseOffset(b, at)
+            + " were overwritten after they had been damaged and deleted"
+        : "";
+  }
+
   /** Checks the leader epoch, unless the batch is outside the epoch history. */
   public static String epochFlaw(ByteBuffer b, int at, EpochHistory history) {
     int epoch = BatchFormat.leaderEpoch(b, at);

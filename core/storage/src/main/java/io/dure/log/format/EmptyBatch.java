@@ -47,6 +47,13 @@ public final class EmptyBatch {
         && BatchFormat.producerId(b, at) == BatchFormat.NO_PRODUCER;
   }
 
+  /** Returns whether the batch is a {@linkplain #of(long, long, int, int) padded} empty batch. */
+  static boolean isPadded(ByteBuffer b, int at) {
+    return is(b, at)
+        && BatchFormat.codec(b, at) == 0
+        && BatchFormat.sizeBytes(b, at) > BatchFormat.HEADER_BYTES;
+  }
+
   /** Shortens the empty batch at {@code at} so that it starts at {@code from} (inclusive). */
   public static void startAt(ByteBuffer b, int at, long from) {
     ByteBuffer rest = of(from, BatchFormat.endOffset(b, at), BatchFormat.leaderEpoch(b, at));

@@ -226,6 +226,11 @@ public final class BatchCursor {
     throwIfCorrupt(BatchCheck.epochFlaw(chunk, at, history));
   }
 
+  /** Throws if the batch has overwritten records at or after {@code logStart}. */
+  public void verifyNotPadded(long logStart) {
+    throwIfCorrupt(BatchCheck.paddingFlaw(chunk, at, logStart));
+  }
+
   /**
    * Throws unless the length and end offset of this batch are correct. They are usually confirmed
    * by the next header; if that header is corrupt, the checksum is used instead.

@@ -8,6 +8,7 @@ import io.dure.base.Modified;
 import io.dure.log.Damage;
 import io.dure.log.PartitionLog;
 import io.dure.log.SegmentScrub;
+import io.dure.log.recovery.RecoveryPointFiles;
 import io.dure.log.settings.LogSettings;
 import io.dure.sim.Seeds;
 import io.dure.sim.SimDisk;
@@ -99,6 +100,32 @@ class SegmentScrubTest {
     assertThat(log.repair().prepareRepair(damage, EmptyBatch.of(damage.from(), damage.end(), 1)))
         .isEmpty();
     assertThat(log.repair().damages()).containsExactly(damage);
+  }
+
+  @Test
+  void overwrittenRangeIsDamagedAgainIfTheStartOffsetIsLost() {
+    PartitionLog log = written(disk);
+    disk.flipBit(DIRECTORY + "/00000000000000000000.log", 1_500, 2);
+    Damage deleted = scrub(log).getFirst();
+    log.repair().recordDamage(deleted);
+    log.advanceStart(deleted.end());
+    log.repair().prepareRepair(deleted, ByteBuffer.allocate(0)).orElseThrow().run();
+    assertThat(scrub(log)).isEmpty();
+    log.close();
+    disk.flipBit(DIRECTORY + "/" + RecoveryPointFiles.NAME + 0, 20, 0);
+    disk.flipBit(DIRECTORY + "/" + RecoveryPointFiles.NAME + 1, 20, 0);
+
+    PartitionLog recovered = PartitionLog.open(disk, DIRECTORY, SMALL);
+    LogFixture.flush(recovered);
+    recovered.repair().moveRecoveryPoint(true);
+
+    assertThatThrownBy(() -> recovered.read(deleted.from(), 1, recovered.endOffset()))
+        .isInstanceOf(DiskException.class)
+        .hasMessageContaining("were overwritten");
+    Damage damage = scrub(recovered).getFirst();
+    recovered.repair().recordDamage(damage);
+    recovered.repair().prepareRepair(damage, from(written(otherDisk), damage)).orElseThrow().run();
+    assertThat(scrub(recovered)).isEmpty();
   }
 
   @Test

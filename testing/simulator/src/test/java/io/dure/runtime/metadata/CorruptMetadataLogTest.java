@@ -6,6 +6,8 @@ import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.config.StorageKeys;
+import io.dure.log.format.EmptyBatch;
+import io.dure.log.recovery.RecoveryPointFiles;
 import io.dure.replication.ReplicaMessage;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.runtime.storage.PartitionDirectories;
@@ -13,6 +15,7 @@ import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimNode;
+import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,13 +27,18 @@ class CorruptMetadataLogTest {
   private static final NodeId LAGGING = new NodeId(3);
   private static final String SEGMENT = PartitionDirectories.METADATA + "/00000000000000000000.log";
   private static final int SNAPSHOT_RECORDS = 30;
+  private static final String RECOVERY_POINT =
+      PartitionDirectories.METADATA + "/" + RecoveryPointFiles.NAME;
+
+  /** Applies to the nodes that start later. */
+  private long scrubIntervalMs;
 
   private final SimCluster cluster =
       new SimCluster(1, 3, 1)
           .withTuning(settings ->
               Modified.of(settings)
                   .with(StorageKeys.SNAPSHOT_RECORDS, SNAPSHOT_RECORDS)
-                  .with(StorageKeys.SCRUB_INTERVAL_MS, 0L)
+                  .with(StorageKeys.SCRUB_INTERVAL_MS, scrubIntervalMs)
                   .with(StorageKeys.UNCLEAN_RESTART_WAIT_MS, 0L)
                   .get())
           .startAll();
@@ -62,6 +70,40 @@ class CorruptMetadataLogTest {
     assertThat(cluster.sim(DAMAGED).fatal()).isEmpty();
     assertThat(cluster.node(LAGGING).isServing()).isTrue();
     assertThat(cluster.node(LAGGING).image().topic("t0")).isPresent();
+  }
+
+  /** Without its recovery points, the log starts before the range that a snapshot has replaced. */
+  @Test
+  void leaderSendsSnapshotInsteadOfOverwrittenRecords() {
+    client.awaitServing();
+    cluster.stop(LAGGING);
+    cluster.runForMs(3_000);
+    SimDisk disk = cluster.disk(DAMAGED);
+    long batch = cluster.node(DAMAGED).metadataHost().log().sizeBytes();
+    client.createTopic("overwritten", 1, 2);
+    cluster.runForMs(100);
+    cluster.stop(DAMAGED);
+    scrubIntervalMs = 100;
+    cluster.start(DAMAGED);
+    cluster.runForMs(3_000);
+    disk.flipBit(SEGMENT, batch + 20, 0);
+    cluster.runForMs(3_000);
+    assertThat(EmptyBatch.is(ByteBuffer.wrap(disk.contents(SEGMENT)), (int) batch)).isTrue();
+
+    cluster.stop(DAMAGED);
+    disk.flipBit(RECOVERY_POINT + 0, 20, 0);
+    disk.flipBit(RECOVERY_POINT + 1, 20, 0);
+    scrubIntervalMs = 0;
+    cluster.start(DAMAGED);
+    cluster.runForMs(5_000);
+    assertThat(cluster.node(DAMAGED).metadataHost().isIncomplete()).isFalse();
+    cluster.stop(OFFLINE);
+    cluster.start(LAGGING);
+    cluster.runForMs(5_000);
+
+    assertThat(cluster.sim(LAGGING).fatal()).isEmpty();
+    assertThat(cluster.node(LAGGING).image().topic("overwritten")).isPresent();
+    assertThat(cluster.node(LAGGING).isServing()).isTrue();
   }
 
   @Test
