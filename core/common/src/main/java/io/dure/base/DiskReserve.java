@@ -30,6 +30,11 @@ public final class DiskReserve {
 
   /** Returns the space above the reserve within which copies give way to producers. */
   public static long copyMargin(long reserveBytes, long totalBytes) {
-    return Math.min(reserveBytes, totalBytes / SHARE) / 4;
+    return capped(reserveBytes, totalBytes) / 4;
+  }
+
+  /** Returns the reserve, but at most the default share of the volume. Margins derive from it. */
+  public static long capped(long reserveBytes, long totalBytes) {
+    return Math.min(reserveBytes, totalBytes / SHARE);
   }
 }

@@ -89,6 +89,19 @@ public record DiskLimits(Map<NodeId, DiskReport> reports, boolean isShared, int 
             beforeReserve, (long) (disk.totalBytes() * percentOf(mark) / 100) - disk.usedBytes());
   }
 
+  /**
+   * Returns the bytes that the leaders of mirrors and restores may add to a disk. If all brokers
+   * share it, {@link Mark#OVERFULL} is just before the reserve, and each broker sees the appends of
+   * the others late. The leaders then leave a second reserve for those appends.
+   */
+  public long roomForCopiedRecords(NodeId node) {
+    long room = room(node, Mark.OVERFULL);
+    DiskReport disk = reports.get(node);
+    return disk != null && isShared && reports.size() > 1
+        ? room - DiskReserve.capped(disk.reserveBytes(), disk.totalBytes())
+        : room;
+  }
+
   private double percentOf(Mark mark) {
     return switch (mark) {
       case CROWDED -> percent * 0.75;

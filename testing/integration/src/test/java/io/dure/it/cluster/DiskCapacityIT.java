@@ -203,6 +203,7 @@ class DiskCapacityIT {
         load.awaitMore(4 * PARTITIONS);
       }
       assertThat(fullest).isLessThan(0.95);
+      assertThat(fullness(1)).as("the level at which rejected writes resume").isLessThan(0.9375);
       assertThat(dure(cluster, "backup restore --cancel").status()).isZero();
       assertThat(restore.get().errors()).contains("canceled");
     }

@@ -145,8 +145,7 @@ public final class MirrorAppends {
     DiskLimits limits =
         DiskLimits.of(host.services().metadata().image(), host.services().context()::diskOf);
     return host.partition().image().replicas().stream()
-        .filter(node ->
-            limits.room(node, DiskLimits.Mark.OVERFULL) < simultaneousBytes(limits, node, bytes))
+        .filter(node -> limits.roomForCopiedRecords(node) < simultaneousBytes(limits, node, bytes))
         .findFirst()
         .map(node ->
             "the disk of broker %d is too full for copies; free space, or raise %s"

@@ -134,8 +134,7 @@ public final class ReplicaInbox {
     LoopContext context = host.services().context();
     NodeId self = context.settings().self();
     DiskLimits limits = DiskLimits.of(host.services().metadata().image(), context::diskOf);
-    return limits.room(self, DiskLimits.Mark.OVERFULL) / 2
-            + limits.room(self, DiskLimits.Mark.CRITICAL) / 2
+    return limits.roomForCopiedRecords(self) / 2 + limits.room(self, DiskLimits.Mark.CRITICAL) / 2
         < sizeBytes;
   }
 
