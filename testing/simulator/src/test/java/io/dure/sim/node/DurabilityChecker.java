@@ -21,7 +21,7 @@ import java.util.function.Predicate;
  * node's own state.
  */
 final class DurabilityChecker {
-  private record Location(String directory, int quorum, boolean compacted) {}
+  private record Location(String directory, boolean compacted) {}
 
   /** Partitions whose records count as stored while they are only in memory. */
   private final Set<PartitionId> inMemory = new HashSet<>();
@@ -29,6 +29,10 @@ final class DurabilityChecker {
   private final Map<NodeId, SimDisk> disks;
   private final JournalProbe journals = new JournalProbe();
   private final Map<PartitionId, Location> locations = new HashMap<>();
+
+  /** The required copies, including those of partitions that are not registered yet. */
+  private final Map<PartitionId, Integer> quorums = new HashMap<>();
+
   private final Set<PartitionId> markedForDeletion = new HashSet<>();
   private final Map<PartitionId, Long> starts = new HashMap<>();
   private final Map<PartitionId, Long> readable = new HashMap<>();
@@ -45,9 +49,13 @@ final class DurabilityChecker {
     this.disks = disks;
   }
 
-  /** Registers the directory of a partition and the size of a majority of its replicas. */
+  /**
+   * Registers the directory of a partition and the size of a majority of its replicas. The quorum
+   * of an epoch that has already started takes precedence, because it may be that of a sole voter.
+   */
   void register(PartitionId partition, String directory, int quorum, boolean compacted) {
-    locations.put(partition, new Location(directory, quorum, compacted));
+    locations.put(partition, new Location(directory, compacted));
+    quorums.putIfAbsent(partition, quorum);
   }
 
   void markInMemory(PartitionId partition) {
@@ -67,17 +75,12 @@ final class DurabilityChecker {
    * on.
    */
   void onEpochStarted(PartitionId partition, int quorum) {
-    locations.computeIfPresent(
-        partition,
-        (_, location) ->
-            new Location(
-                location.directory, Math.min(location.quorum, quorum), location.compacted));
+    quorums.merge(partition, quorum, Math::min);
   }
 
   /** Records that the epoch is open: this many replicas have all committed records. */
   void onEpochOpened(PartitionId partition, int quorum) {
-    locations.computeIfPresent(
-        partition, (_, location) -> new Location(location.directory, quorum, location.compacted));
+    quorums.put(partition, quorum);
   }
 
   /**
@@ -178,12 +181,13 @@ final class DurabilityChecker {
     if (location == null || isDeleted(partition, base) || markedForDeletion.contains(partition)) {
       return Optional.empty();
     }
+    int quorum = quorums.get(partition);
     List<Integer> holders =
         holders(
             partition,
             location,
             segments -> segments.contains(location.compacted, base, contentCrc));
-    if (holders.size() < location.quorum) {
+    if (holders.size() < quorum) {
       holders =
           holders(
               partition,
@@ -192,11 +196,11 @@ final class DurabilityChecker {
                   segments.contains(location.compacted, base, contentCrc)
                       || segments.containsAfterCorruption(base, contentCrc));
     }
-    return holders.size() >= location.quorum
+    return holders.size() >= quorum
         ? Optional.empty()
         : Optional.of(
             "offset %d of %s is durable only on nodes %s, but %d are required"
-                .formatted(base, location.directory, holders, location.quorum));
+                .formatted(base, location.directory, holders, quorum));
   }
 
   /** Returns the nodes that have the batch. Stops searching once a quorum is found. */
@@ -204,7 +208,7 @@ final class DurabilityChecker {
       PartitionId partition, Location location, Predicate<Segments> holds) {
     List<Integer> holders = new ArrayList<>();
     for (NodeId node : disks.keySet()) {
-      if (holders.size() < location.quorum
+      if (holders.size() < quorums.get(partition)
           && (holds.test(segments(node, partition, location.directory))
               || contentBeforeDamage(node, partition).stream()
                   .anyMatch(copy -> holds.test(segments(copy, partition, location.directory))))) {
