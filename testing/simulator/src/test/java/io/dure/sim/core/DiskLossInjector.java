@@ -66,13 +66,22 @@ final class DiskLossInjector {
               if (world.faultsEnabled()) {
                 olderDisk.backUp(rng.pick(nodes), rng);
                 SimNode node = rng.pick(nodes);
-                if (affected.filter(SimNode::mayLackRecords).isEmpty()
-                    && world.toleratesLossOf(node)) {
+                if (areAllComplete() && world.toleratesLossOf(node)) {
                   injectLoss(node);
                 }
                 next();
               }
             });
+  }
+
+  /**
+   * A replica can be incomplete without an injected loss: it was deleted and added again within an
+   * epoch, and its leader has an acknowledgment of the deleted log.
+   */
+  private boolean areAllComplete() {
+    return affected.filter(SimNode::mayLackRecords).isEmpty()
+        && nodes.stream()
+            .noneMatch(it -> it.core() instanceof PartitionCore core && core.isIncomplete());
   }
 
   private void injectLoss(SimNode node) {
