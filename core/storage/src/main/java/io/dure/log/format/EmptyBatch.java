@@ -47,7 +47,10 @@ public final class EmptyBatch {
         && BatchFormat.producerId(b, at) == BatchFormat.NO_PRODUCER;
   }
 
-  /** Returns whether the batch is a {@linkplain #of(long, long, int, int) padded} empty batch. */
+  /**
+   * Returns whether the batch is a {@linkplain #of(long, long, int, int) padded} empty batch. A
+   * compressed batch is never padded, although its codec may add bytes to an empty body.
+   */
   static boolean isPadded(ByteBuffer b, int at) {
     return is(b, at)
         && BatchFormat.codec(b, at) == 0
