@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -90,7 +91,9 @@ class DiskCapacityIT {
     return DureProcess.run(cluster.address(1), "", command.split(" ", -1));
   }
 
-  private void await(ClusterFork cluster, String command, String... texts) {
+  /** Returns the first output of the command that contains all texts. */
+  private String await(ClusterFork cluster, String command, String... texts) {
+    var output = new AtomicReference<String>();
     Awaitility.await()
         .atMost(Duration.ofSeconds(150))
         .pollInterval(Duration.ofSeconds(2))
@@ -98,8 +101,10 @@ class DiskCapacityIT {
         .untilAsserted(() -> {
           IntStream.rangeClosed(1, volumes.size())
               .forEach(it -> fullest = Math.max(fullest, fullness(it)));
-          assertThat(dure(cluster, command).out()).contains(texts);
+          output.set(dure(cluster, command).out());
+          assertThat(output.get()).contains(texts);
         });
+    return output.get();
   }
 
   private void awaitRest(ClusterFork cluster, String finding) {
@@ -198,7 +203,8 @@ class DiskCapacityIT {
           new FutureTask<>(() -> dure(cluster, "backup restore --topic t --as copy --yes"));
       Thread.ofVirtual().start(restore);
 
-      await(cluster, "backup status", "too full for copies");
+      String status = await(cluster, "backup status", "too full for copies");
+      assertThat(status.contains("balance.disk.limit.percent")).as(status).isEqualTo(!isShared);
       try (var load = new SteadyLoad(cluster.bootstrap(), "t", PARTITIONS, 50)) {
         load.awaitMore(4 * PARTITIONS);
       }
