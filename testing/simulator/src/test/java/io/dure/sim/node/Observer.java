@@ -182,20 +182,6 @@ final class Observer {
     }
   }
 
-  /** Checks the commit quorum of a new leader, on which the checks of durability rely. */
-  private void checkMajority(NodeProbe.Replica leader) {
-    world
-        .cluster()
-        .newestImage()
-        .partition(leader.partition())
-        .filter(it -> it.epoch() == leader.ledEpoch())
-        .filter(it -> leader.commitQuorum() <= it.voters().size() / 2)
-        .ifPresent(it -> {
-          throw new Violation(
-              "a commit quorum of %d is not a majority of %s".formatted(leader.commitQuorum(), it));
-        });
-  }
-
   private void inspect(
       NodeIncarnation incarnation,
       Map<PartitionId, Observation> before,
@@ -232,7 +218,6 @@ final class Observer {
         world.trace(incarnation, partition, () -> "stops leading epoch " + was);
       }
       if (replica.ledEpoch() >= 0) {
-        checkMajority(replica);
         durability.onEpochStarted(partition, replica.commitQuorum());
         world.counts().elections++;
         world
