@@ -2,6 +2,7 @@ package io.dure.backup.core;
 
 import io.dure.base.Check;
 import io.dure.base.PartitionId;
+import io.dure.metadata.backup.RemoteRange;
 import io.dure.model.BackupFloor;
 import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
@@ -98,6 +99,16 @@ public final class CutRules {
             .filter(it ->
                 floorOf(it).filter(its -> floor.admits(its.series(), its.start())).isPresent())
             .orElse(new PartitionBackup(0, 0, Optional.empty())));
+  }
+
+  /**
+   * Returns whether the noted range is older than the pinned log, because the leader's metadata was
+   * ahead of the controller's. A restore would treat all remote records as deleted.
+   *
+   * @param current the range after the cut
+   */
+  public static boolean missesOffload(long localStart, RemoteRange noted, RemoteRange current) {
+    return noted.end() < localStart && current.logStart(localStart) < localStart;
   }
 
   private static Optional<BackupFloor> floorOf(PartitionBackup offsets) {

@@ -14,6 +14,7 @@ import io.dure.broker.request.InternalTopics;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.metadata.backup.BackupImage;
 import io.dure.model.BackupFloor;
 import io.dure.model.BackupStatus.Attempt;
 import io.dure.model.ChunkSeries;
@@ -40,8 +41,9 @@ import java.util.stream.Stream;
  * home event loop.
  *
  * <ol>
- *   <li>The leaders note their log start offsets. This precedes the offsets of groups, so no group
- *       needs a record that was deleted after it had committed a later offset.
+ *   <li>The leaders note their log start offsets, and the controller then the remote ranges. This
+ *       precedes the offsets of groups, so no group needs a record that was deleted after it had
+ *       committed a later offset.
  *   <li>The transaction coordinators hold commits, so each transaction has all commit markers or
  *       none.
  *   <li>The leaders note the ends of {@code __consumer_offsets}, and then all others, so no offset
@@ -60,6 +62,7 @@ final class Cut {
   private final Map<NodeId, BackupRequest.Upload.Response> progress = new HashMap<>();
   private final Map<NodeId, Map<PartitionId, BackupFloor>> uploaded = new HashMap<>();
   private final Map<NodeId, Map<PartitionId, BackupFloor>> compared = new HashMap<>();
+  private BackupImage pinned = ClusterImage.EMPTY.backup();
   private long holdMs;
   private boolean isAbandoned;
 
@@ -74,6 +77,11 @@ final class Cut {
 
   long holdMs() {
     return holdMs;
+  }
+
+  /** Returns the metadata whose remote ranges reach the pinned logs. */
+  BackupImage pinned() {
+    return pinned;
   }
 
   Attempt progress(long startedMs) {
@@ -109,6 +117,7 @@ final class Cut {
     }
     return toAll(node ->
             new BackupRequest.Pin(id, byLeader.getOrDefault(node, List.of()), Optional.of(token)))
+        .accept(_ -> pinned = services.image().backup())
         .then(_ -> toAll(_ -> new BackupRequest.Hold(id)))
         .then(_ -> toAll(_ -> new BackupRequest.ReadEnds(id, true)))
         .then(_ -> toAll(_ -> new BackupRequest.ReadEnds(id, false)))
@@ -149,6 +158,13 @@ final class Cut {
     if (!partitionsOf(image).stream().allMatch(it -> ranges.containsKey(it.id()))) {
       throw retriable("Partitions were added while the restore point was taken.");
     }
+    ranges.forEach((it, range) -> {
+      if (CutRules.missesOffload(range.start(), pinned.remoteOf(it), image.backup().remoteOf(it))) {
+        throw retriable(
+            "Records of %s left the disks while the restore point was taken."
+                .formatted(services.nameOf(it)));
+      }
+    });
     Map<PartitionId, PartitionBackup> before =
         previous.map(RestorePoint::partitions).orElse(Map.of());
     Optional<PointNeeds> needs = previous.map(RestorePoint::needs);

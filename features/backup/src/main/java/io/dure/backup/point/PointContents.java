@@ -42,11 +42,13 @@ import java.util.stream.Stream;
  * Selects the metadata of a restore point. Blocks while it encrypts the users.
  *
  * @param beforeCut a topic that was being restored at that time may be incomplete in the cut
+ * @param pinned see {@link Cut#pinned}
  * @param unavailable the topics that the cut omits
  */
 record PointContents(
     BackupServices services,
     ClusterImage beforeCut,
+    BackupImage pinned,
     ClusterImage image,
     Map<PartitionId, PartitionBackup> partitions,
     Set<TopicId> unavailable) {
@@ -123,7 +125,7 @@ record PointContents(
         Loan.next(
             latest.map(RestorePoint::loans).orElse(List.of()),
             oldestMs,
-            beforeCut.backup().remote().values(),
+            pinned.remote().values(),
             timeMs),
         omissions,
         named);
@@ -160,10 +162,9 @@ record PointContents(
 
   /** Like the local start offsets, the remote ones precede the offsets of groups. */
   private List<MetadataRecord> ranges() {
-    long sections =
-        beforeCut.backup().remote().values().stream().mapToLong(it -> it.range().sections()).sum();
+    long sections = pinned.remote().values().stream().mapToLong(it -> it.range().sections()).sum();
     List<MetadataRecord> records = new ArrayList<>();
-    for (MetadataRecord.RemoteRangeChanged it : beforeCut.backup().remote().values()) {
+    for (MetadataRecord.RemoteRangeChanged it : pinned.remote().values()) {
       String ownUrl = services.ownUrl().orElseThrow();
       var spans =
           it.range().spans().stream()

@@ -270,7 +270,9 @@ public final class PointSchedule {
         .then(after ->
             current
                 .upload(after, listing.newest(), claim.firstSeries(), replaced.firstSeries())
-                .map(partitions -> new PointContents(services, before, after, partitions, omitted)))
+                .map(partitions ->
+                    new PointContents(
+                        services, before, current.pinned(), after, partitions, omitted)))
         .then(contents -> {
           long holdMs = current.holdMs();
           long expiredMs = claims.points().fromMs();

@@ -7,12 +7,14 @@ import io.dure.backup.core.CutRules.Reuse;
 import io.dure.backup.core.CutRules.Upload;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.metadata.backup.RemoteRange;
 import io.dure.model.BackupFloor;
 import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
 import io.dure.model.PartitionBackup;
 import io.dure.rpc.BackupRequest.Range;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -35,6 +37,21 @@ class CutRulesTest {
 
   private CutRules.Decision decide(long start, long end, int epoch, boolean isCompacted) {
     return decide(Optional.of(new Range(start, end, epoch, isCompacted)));
+  }
+
+  private static RemoteRange remote(long from, long end) {
+    var span = RemoteRange.Span.of("", PREVIOUS.last().orElseThrow(), from, end, 0, -1);
+    return RemoteRange.NONE.plus(span, List.of());
+  }
+
+  @Test
+  void rangeMayEndBeforeThePinnedLogOnlyAfterADeletion() {
+    assertThat(CutRules.missesOffload(6, remote(0, 4), remote(0, 6))).isTrue();
+    assertThat(CutRules.missesOffload(6, RemoteRange.NONE, remote(0, 8))).isTrue();
+    assertThat(CutRules.missesOffload(6, remote(0, 6), remote(0, 8))).isFalse();
+    assertThat(CutRules.missesOffload(6, remote(0, 4), remote(0, 4))).isFalse();
+    assertThat(CutRules.missesOffload(6, remote(0, 4), remote(6, 8))).isFalse();
+    assertThat(CutRules.missesOffload(0, RemoteRange.NONE, RemoteRange.NONE)).isFalse();
   }
 
   @Test

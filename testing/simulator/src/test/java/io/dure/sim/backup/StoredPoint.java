@@ -56,6 +56,14 @@ record StoredPoint(MemoryBuckets objects, String url, RestorePoint point) {
     return topic(topic).orElseThrow().partitions().get(partition);
   }
 
+  /** Returns the first offset in both tiers, or empty if the point lacks the partition. */
+  Optional<Long> logStart(PartitionId id) {
+    return point.topics().stream()
+        .filter(it -> it.id().equals(id.topic()) && it.kind() != RestorePoint.Kind.HIDDEN)
+        .findFirst()
+        .map(it -> point.needs().rangeOf(id).logStart(it.partitions().get(id.index()).start()));
+  }
+
   RecordLog records(String topic, int partition) {
     return records(topic(topic).orElseThrow(), partition);
   }

@@ -81,7 +81,15 @@ final class TiersWorld {
     }
     site =
         new Deployment(cluster, new StoreContents(new MemoryBuckets()), profile, rng.split(), sink);
-    rules = new PointRules(site, _ -> {});
+    rules = new PointRules(site, this::checkStarts);
+  }
+
+  private void checkStarts(StoredPoint found) {
+    for (TieredPartition partition : partitions) {
+      found
+          .logStart(partition.id)
+          .ifPresent(it -> partition.checkStart(it, "the point " + found.point().name()));
+    }
   }
 
   Simulation.Stats run() {
