@@ -144,13 +144,18 @@ public final class MirrorAppends {
   private Optional<String> lackOfSpace(int bytes) {
     DiskLimits limits =
         DiskLimits.of(host.services().metadata().image(), host.services().context()::diskOf);
-    String advice =
-        limits.isShared() ? "free space" : "free space, or raise " + BalanceKeys.DISK_LIMIT.key();
     return host.partition().image().replicas().stream()
         .filter(node -> limits.roomForCopiedRecords(node) < simultaneousBytes(limits, node, bytes))
         .findFirst()
         .map(node ->
-            "the disk of broker %d is too full for copies; %s".formatted(node.value(), advice));
+            "the disk of broker %d is too full for copies; %s"
+                .formatted(node.value(), advice(limits)));
+  }
+
+  private static String advice(DiskLimits limits) {
+    return limits.isShared()
+        ? "free space"
+        : "free space, or raise " + BalanceKeys.DISK_LIMIT.key();
   }
 
   /** Each broker on a file system may be sending such an append to all others at this moment. */
