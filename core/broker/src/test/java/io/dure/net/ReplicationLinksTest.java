@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
+import io.dure.base.DataDirectoryHistory;
 import io.dure.base.Endpoint;
 import io.dure.base.Modified;
 import io.dure.base.NodeId;
@@ -163,7 +164,9 @@ class ReplicationLinksTest {
       replication.getOutputStream().write(new byte[Integer.BYTES]);
       assertThat(replication.getInputStream().read()).as("the confirmation").isZero();
 
-      greet(successor, Modified.of(FAKE).with(PeerHello::process, UUID.randomUUID()).get());
+      PeerHello next = Modified.of(FAKE).with(PeerHello::process, UUID.randomUUID()).get();
+      assertThat(greet(successor, next.withHistory(DataDirectoryHistory.NONE.with(next.process()))))
+          .isInstanceOf(PeerHello.Response.Welcome.class);
       ByteBuffer body = PeerCodec.encode(List.of(message(1))).getFirst();
       var frame = ByteBuffer.allocate(4 + body.remaining()).putInt(body.remaining()).put(body);
       replication.getOutputStream().write(frame.array());

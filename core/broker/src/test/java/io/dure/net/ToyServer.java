@@ -1,5 +1,6 @@
 package io.dure.net;
 
+import io.dure.base.DataDirectoryHistory;
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
 import io.dure.memory.MemoryBudgets;
@@ -40,6 +41,9 @@ final class ToyServer implements AutoCloseable {
 
   /** The threads that have read messages. */
   final Set<Thread> readers = ConcurrentHashMap.newKeySet();
+
+  /** Runs on the event loop that decides about a hello. */
+  volatile Runnable duringAdmission = () -> {};
 
   ToyServer(int node, int port, int loopCount, NetSettings settings) throws IOException {
     this(node, port, loopCount, settings, Optional.empty());
@@ -102,12 +106,13 @@ final class ToyServer implements AutoCloseable {
     listener = Listener.bind(new Endpoint("127.0.0.1", port), sockets, peers, security.listener());
     hello =
         new PeerHello(
-            new NodeId(node),
-            process,
-            cluster,
-            new Endpoint("127.0.0.1", port()),
-            List.of(),
-            List.of());
+                new NodeId(node),
+                process,
+                cluster,
+                new Endpoint("127.0.0.1", port()),
+                List.of(),
+                List.of())
+            .withHistory(DataDirectoryHistory.NONE.with(process));
     peers.setHello(hello);
     loops.forEach(EventLoop::start);
     listener.start();
@@ -181,6 +186,7 @@ final class ToyServer implements AutoCloseable {
 
     @Override
     public Optional<String> rejection(PeerHello peer) {
+      duringAdmission.run();
       return Optional.empty();
     }
 

@@ -156,6 +156,14 @@ public record PeerHello(
     record Rejection(String reason, PeerHello self) implements Response {}
   }
 
+  /**
+   * Returns whether the sender has no node ID yet, and asks to reserve {@link #node}. Once it has
+   * an ID, the history of its data directory contains at least its own process.
+   */
+  public boolean isIdClaim() {
+    return cluster.isEmpty() && dataDirectoryHistory.processes().isEmpty();
+  }
+
   /** Returns a copy with the cluster ID and the voters, once they are known. */
   public PeerHello with(Optional<UUID> knownCluster, List<NodeId> knownVoters) {
     return copy(to -> {

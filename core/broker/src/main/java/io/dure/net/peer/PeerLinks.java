@@ -209,10 +209,7 @@ public final class PeerLinks implements Outbox {
       if (hello.process().equals(self.process())) {
         return new PeerHello.Response.Rejection(PeerHello.OWN_ADDRESS, currentHello());
       }
-      Optional<String> rejection =
-          ClusterMembershipCheck.rejection(self, hello)
-              .or(() -> findNodeIdConflict(hello))
-              .or(() -> events.rejection(hello));
+      Optional<String> rejection = admit(hello, connection);
       if (rejection.isPresent()) {
         log.warn(
             "rejecting broker {} at {}: {}",
@@ -221,7 +218,6 @@ public final class PeerLinks implements Outbox {
             rejection.get());
         return new PeerHello.Response.Rejection(rejection.get(), currentHello());
       }
-      incoming.welcomed(hello, connection);
       events.onPeerHello(hello);
       if (hello.cluster().isPresent()) {
         // The local metadata may not contain this address: either this broker is joining through
@@ -244,16 +240,33 @@ public final class PeerLinks implements Outbox {
     }
 
     /**
-     * Returns the reason a broker may not use its node ID, if another connected process at a
-     * different address is using it. The same address indicates that the broker has restarted.
+     * Records the connection, or returns the reason for its rejection. The lock is needed because
+     * hellos with the same node ID can arrive on different event loops.
+     */
+    private synchronized Optional<String> admit(PeerHello hello, Connection connection) {
+      Optional<String> rejection =
+          ClusterMembershipCheck.rejection(self, hello)
+              .or(() -> findNodeIdConflict(hello))
+              .or(() -> events.rejection(hello));
+      if (rejection.isEmpty()) {
+        incoming.welcomed(hello, connection);
+      }
+      return rejection;
+    }
+
+    /**
+     * Returns the reason a broker may not use its node ID, if another connected process has it. A
+     * restarted broker replaces a process that is silent or has the same address. A claim replaces
+     * none, because other claims are silent and may all have the wildcard address.
      */
     private Optional<String> findNodeIdConflict(PeerHello hello) {
-      return incoming
-          .owner(hello.node())
-          .filter(owner ->
-              !owner.process().equals(hello.process())
-                  && !owner.endpoint().equals(hello.endpoint()))
-          .flatMap(owner -> ClusterMembershipCheck.rejection(owner, hello));
+      Optional<PeerHello> holder =
+          hello.isIdClaim()
+              ? incoming.process(hello.node())
+              : incoming.owner(hello.node()).filter(it -> !it.endpoint().equals(hello.endpoint()));
+      return holder
+          .filter(it -> !it.process().equals(hello.process()))
+          .flatMap(it -> ClusterMembershipCheck.rejection(it, hello));
     }
 
     @Override
