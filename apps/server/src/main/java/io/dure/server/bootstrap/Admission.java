@@ -40,6 +40,11 @@ public final class Admission {
     if (mismatch.isPresent()) {
       return Optional.of(mismatch.get().message(peer.node(), peer.endpoint()));
     }
+    if (isMember && peer.isIdClaim()) {
+      return Optional.of(
+          "broker ID %d is already registered, so the new broker at %s requests the next ID"
+              .formatted(peer.node().value(), peer.endpoint()));
+    }
     if (isNew && !isMember && image.clusterId().isPresent()) {
       return clockRejection(self, wallMs, peer);
     }

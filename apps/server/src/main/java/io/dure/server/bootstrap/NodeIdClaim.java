@@ -26,9 +26,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reserves a node ID for a broker that joins a cluster without {@code --node}. The ID is one more
- * than the largest ID known to a member, or the next ID that the member has not reserved for
- * another joining broker. The reservation is a connection to the member with a hello for that ID;
- * the broker's own peer connection later replaces it. Confined to the main thread. Calls block.
+ * than the largest ID of the online brokers, or the next ID that is neither registered nor reserved
+ * for another joining broker. The reservation is a connection to the member with a hello for that
+ * ID; the broker's own peer connection later replaces it. Confined to the main thread. Calls block.
  */
 final class NodeIdClaim {
   private static final Logger log = LoggerFactory.getLogger(NodeIdClaim.class);

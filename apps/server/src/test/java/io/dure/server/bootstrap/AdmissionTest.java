@@ -2,8 +2,10 @@ package io.dure.server.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.DataDirectoryHistory;
 import io.dure.base.Endpoint;
 import io.dure.base.FeatureRange;
+import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.config.Feature;
 import io.dure.metadata.ClusterImage;
@@ -75,6 +77,20 @@ class AdmissionTest {
 
     assertThat(rejection(FOUNDED, node(3, Optional.empty(), NOON_MS))).isEmpty();
     assertThat(rejection(shrunk, node(3, Optional.empty(), NOON_MS))).isEmpty();
+  }
+
+  @Test
+  void registeredIdCanBeConfiguredButNotClaimed() {
+    PeerHello claim = node(4, Optional.empty(), NOON_MS);
+    PeerHello replacement = claim.withHistory(DataDirectoryHistory.NONE.with(claim.process()));
+    var registration =
+        new MetadataRecord.BrokerRegistered(
+            claim.node(), new UUID(8, 4), new Incarnation(2), claim.endpoint(), Optional.empty());
+    ClusterImage registered = FOUNDED.apply(List.of(registration), 2);
+
+    assertThat(rejection(FOUNDED, claim)).isEmpty();
+    assertThat(rejection(registered, claim)).get().asString().contains("4 is already registered");
+    assertThat(rejection(registered, replacement)).isEmpty();
   }
 
   @Test

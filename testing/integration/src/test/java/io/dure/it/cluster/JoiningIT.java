@@ -1,13 +1,16 @@
 package io.dure.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.dure.it.fixture.BrokerFork;
 import io.dure.it.fixture.ClusterFork;
 import io.dure.test.FreePorts;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -53,6 +56,27 @@ class JoiningIT {
     third.kill();
     third.restart();
     assertThat(third.brokerId()).isEqualTo(number);
+  }
+
+  /** Broker 4 is not a voter, and Metadata responses omit it while it is offline. */
+  @Test
+  void idOfAnOfflineBrokerIsNotAssigned() throws Exception {
+    try (ClusterFork cluster = ClusterFork.start(3, directory);
+        Admin admin = cluster.admin()) {
+      BrokerFork offline = cluster.broker(cluster.join(directory));
+      assertThat(offline.brokerId()).isEqualTo(4);
+      offline.kill();
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> admin.describeCluster().nodes().get().size() == 3);
+
+      List<String> joining = List.of("--join", cluster.address(1));
+      BrokerFork newcomer = track(BrokerFork.start("new", FreePorts.next(), directory, joining));
+
+      assertThat(newcomer.brokerId()).isEqualTo(5);
+      offline.restart();
+      assertThat(offline.brokerId()).isEqualTo(4);
+    }
   }
 
   /**
