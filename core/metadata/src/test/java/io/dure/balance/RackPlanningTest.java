@@ -45,7 +45,7 @@ class RackPlanningTest {
   }
 
   @ParameterizedTest
-  @Tag("slow")
+  @Tag("soak")
   @CsvSource({"34, 33, 33, 1000", "34, 33, 33, 100", "48, 48, 4, 100", "4, 3, 3, 100"})
   void workIsLinearInReplicasIfRacksAreUnequal(int a, int b, int c, int partitionsPerTopic) {
     Layout layout = onePerRack(20_000 / partitionsPerTopic, partitionsPerTopic, a, b, c);

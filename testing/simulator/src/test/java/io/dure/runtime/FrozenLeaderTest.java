@@ -6,6 +6,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
+import io.dure.sim.Seeds;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import io.dure.sim.SimNode;
@@ -17,12 +18,13 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how quickly the partitions of a frozen broker accept writes again. */
 class FrozenLeaderTest {
-  private static final int SEEDS = 30;
+  private static final int SEEDS = Seeds.scaled(30);
   private static final int PARTITIONS = 6;
   private static final long BUDGET_MS = 1_000;
 
   @Test
   @Tag("slow")
+  @Tag("seeds")
   void frozenLeaderIsReplacedWithinOneSecondEvenAfterRestarts() {
     for (int seed = 0; seed < SEEDS; seed++) {
       SimCluster cluster = new SimCluster(seed, 3, 1).startAll();

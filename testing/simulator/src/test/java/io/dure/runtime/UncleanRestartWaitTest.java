@@ -322,7 +322,7 @@ class UncleanRestartWaitTest {
    * both.
    */
   @ParameterizedTest
-  @Tag("slow")
+  @Tag("soak")
   @ValueSource(ints = {0, 5, 15, 30, 100, 250, 3_000})
   void survivorOfTwoKillsElectsImmediately(int gapMs) {
     for (int first = 1; first <= 3; first++) {

@@ -55,6 +55,7 @@ class GuidesIT {
   }
 
   @Test
+  @Tag("soak")
   void exactlyOnceProgramSurvivesKills() throws Exception {
     try (var cluster = ClusterFork.start(3, directory)) {
       Guide guide = guide("develop/transactions.md", cluster.bootstrap());
@@ -110,6 +111,7 @@ class GuidesIT {
   }
 
   @Test
+  @Tag("soak")
   void fullDisk() throws Exception {
     try (var volume = SmallVolume.mount(directory.resolve("volume"), "256m");
         var cluster = ClusterFork.start(1, volume.path(), "disk.reserve.bytes=" + (64 << 20))) {

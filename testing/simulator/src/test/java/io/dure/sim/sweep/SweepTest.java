@@ -57,7 +57,7 @@ class SweepTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("soak")
   void replicaWithLostTailLeadsIfUnverifiedMajorityIsBehind() {
     assertNoViolation(new Sweep.Selection("replicated-killed", Fault.WHOLE_DISK, "restore", 1));
   }
