@@ -162,6 +162,7 @@ class QueueWorkerTest {
 
     assertThat(worker.get().run(3, _ -> false)).isTrue();
     assertThat(acknowledged).containsExactly("ACCEPT 0");
+    assertThat(available).hasSize(2);
   }
 
   @Test

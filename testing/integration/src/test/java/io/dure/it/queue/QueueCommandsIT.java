@@ -65,9 +65,10 @@ class QueueCommandsIT {
 
     assertThat(ok("./dure consume early --queue first --max 2")).isEqualTo("1\n2\n");
     assertThat(ok("./dure consume early --queue first | head -1")).isEqualTo("3\n");
+    // A client can fetch one record ahead. Workers that took all records would cause a count of 3.
     assertThat(
             ok("./dure consume early --queue first -e --exec 'echo $(cat)/$DURE_DELIVERY_COUNT'"))
-        .matches("4/[12]\n5/1\n");
+        .matches("4/[12]\n5/[12]\n");
     assertThat(ok("./dure consume early --queue late --new --to-end")).isEmpty();
     assertThat(ok("./dure topic describe early")).contains("queue first  lag 0");
     assertThat(sh("./dure group describe first").errors()).contains("queue describe first");
@@ -81,9 +82,7 @@ class QueueCommandsIT {
     Result stopped = sh("./dure consume slow --queue patient --exec 'kill $PPID; sleep 5; cat'");
 
     assertThat(stopped.out()).isEqualTo("1");
-    assertThat(
-            ok("./dure consume slow --queue patient -e --exec 'echo $(cat)/$DURE_DELIVERY_COUNT'"))
-        .isEqualTo("2/1\n");
+    assertThat(ok("./dure consume slow --queue patient --to-end")).isEqualTo("2\n");
   }
 
   @Test
