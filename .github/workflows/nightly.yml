@@ -40,6 +40,15 @@ jobs:
             target/*.log
             */*/target/surefire-reports
 
+  slow-checks:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 40
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/tools
+      - run: ./dev test --slow
+      - run: ./dev lint java
+
   new-seeds:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
