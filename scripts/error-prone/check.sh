@@ -25,19 +25,31 @@ error_prone() {
   return "$status"
 }
 
-# lint_java [FILE…]: checks the product with Error Prone and NullAway, and the tests with Error Prone, except those in
-# lint-exempt.txt. FILEs restrict the check.
+# java_files [FILE… | --changed COMMIT]: prints the FILEs, the sources that differ from COMMIT, or all sources.
+java_files() {
+  local sources=({core,features,apps}/*/src/main/java testing/s3-server/src/main/java */*/src/test/java)
+  case "${1:-}" in
+    '') find "${sources[@]}" -name '*.java' ;;
+    --changed)
+      (($# == 2)) || die 'usage: ./dev lint java --changed COMMIT'
+      git diff --name-only --diff-filter=d "$2" -- "${sources[@]/%//*.java}"
+      ;;
+    *) find "$@" -name '*.java' ;;
+  esac
+}
+
+# lint_java [FILE… | --changed COMMIT]: checks the product with Error Prone and NullAway, and the tests with Error Prone,
+# except those in lint-exempt.txt.
 lint_java() (
   local files status=0 modules
+  cd "$ROOT" || return 1
+  files="$(java_files "$@")" || return 1
   read -r -a modules <<< "$(test_modules | paste -sd ' ' -) testing/structure"
   test_classes "${modules[@]}" || return 1
   if ! is_current "$PLUGIN_CLASSPATH" "$ROOT/scripts/error-prone/pom.xml"; then
     rm -f "$PLUGIN_CLASSPATH"
     maven "$ROOT/scripts/error-prone" -q dependency:build-classpath "-Dmdep.outputFile=$PLUGIN_CLASSPATH" >&2 || return 1
   fi
-  cd "$ROOT" || return 1
-  (($# > 0)) || set -- {core,features,apps}/*/src/main/java testing/s3-server/src/main/java */*/src/test/java
-  files="$(find "$@" -name '*.java')" || return 1
   awk '/\/src\/main\//' <<< "$files" | error_prone "$NULLAWAY" || status=1
   awk -F / 'FILENAME != "-" { exempt[$0]; next } /\/src\/test\// && !($NF in exempt)' scripts/lint-exempt.txt - <<< "$files" \
     | error_prone -Xep:NullAway:OFF -Xlint:none || status=1
