@@ -1,5 +1,6 @@
 package io.dure.server.bootstrap;
 
+import io.dure.base.DataDirectoryHistory;
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
 import io.dure.config.ConfigException;
@@ -10,7 +11,9 @@ import io.dure.wire.PeerHello;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -21,14 +24,17 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Reserves a node ID for a broker that joins a cluster without {@code --node}. The ID is one more
  * than the largest ID of the online brokers, or the next ID that is neither registered nor reserved
- * for another joining broker. The reservation is a connection to the member with a hello for that
- * ID; the broker's own peer connection later replaces it. Confined to the main thread. Calls block.
+ * for another joining broker. The reservation is a connection with a hello for that ID; the
+ * broker's own peer connection later replaces it. All joining brokers ask the online broker with
+ * the lowest ID, because no other broker knows its reservations. Confined to the main thread. Calls
+ * block.
  */
 final class NodeIdClaim {
   private static final Logger log = LoggerFactory.getLogger(NodeIdClaim.class);
@@ -59,16 +65,54 @@ final class NodeIdClaim {
     this.own = own;
   }
 
+  private interface Request {
+    NodeId sendTo(Endpoint member) throws IOException, ConfigException;
+  }
+
+  /** Reserves an unused ID. */
+  NodeId claim() throws ConfigException, InterruptedException {
+    return askMembers(this::claimFrom);
+  }
+
   /**
-   * Tries the members in turn until one accepts an ID. Waits indefinitely for members that are not
+   * Reserves the ID of an interrupted join again. Its reservation ended with the process, so the
+   * cluster may have assigned the ID to another broker, which this one must not replace.
+   *
+   * @param directory the path of the data directory, for messages
+   */
+  void renew(NodeId node, DataDirectoryHistory history, String directory)
+      throws ConfigException, InterruptedException {
+    askMembers(member -> {
+      PeerSocket socket = PeerSocket.connect(member, security);
+      Optional<String> rejection =
+          switch (greetMember(socket, helloAs(node).withHistory(history))) {
+            case PeerHello.Response.Welcome(PeerHello by) ->
+                by.missing()
+                    .map(_ -> "broker ID %d now belongs to another broker".formatted(node.value()));
+            case PeerHello.Response.Rejection(String reason, PeerHello _) -> Optional.of(reason);
+          };
+      if (rejection.isPresent()) {
+        socket.close();
+        throw new ConfigException(
+            ("%s. The data directory %s is from an unfinished join and holds no records; delete it"
+                    + " to obtain a new ID")
+                .formatted(rejection.get(), directory));
+      }
+      claim = Optional.of(socket);
+      return node;
+    });
+  }
+
+  /**
+   * Tries the members in turn until one responds. Waits indefinitely for members that are not
    * running, and throws if a majority of the members reject this broker's credentials.
    */
-  NodeId claim() throws ConfigException, InterruptedException {
+  private NodeId askMembers(Request request) throws ConfigException, InterruptedException {
     var rejections = new StartRejections();
     for (int round = 0; ; round++) {
       for (Endpoint member : members) {
         try {
-          return claimFrom(member);
+          return request.sendTo(findArbiter(member));
         } catch (PeerHello.VersionMismatchException e) {
           throw new ConfigException(String.valueOf(e.getMessage()));
         } catch (PeerSocket.Rejected e) {
@@ -94,18 +138,37 @@ final class NodeIdClaim {
     claim = Optional.empty();
   }
 
+  /** Returns the online broker with the lowest ID, or the member if that one is unreachable. */
+  private Endpoint findArbiter(Endpoint member) throws IOException {
+    MetadataResponseData metadata = fetchMetadata(member);
+    return metadata.brokers().stream()
+        .min(Comparator.comparingInt(MetadataResponseBroker::nodeId))
+        .map(lowest -> new Endpoint(lowest.host(), lowest.port()))
+        .filter(address -> leadsToCluster(address, metadata.clusterId()))
+        .orElse(member);
+  }
+
+  private boolean leadsToCluster(Endpoint address, @Nullable String clusterId) {
+    try {
+      return Objects.equals(fetchMetadata(address).clusterId(), clusterId);
+    } catch (IOException | PeerHello.VersionMismatchException e) {
+      log.debug("cannot obtain a broker ID from {}: {}", address, ErrorText.of(e));
+      return false;
+    }
+  }
+
   private NodeId claimFrom(Endpoint member) throws IOException, ConfigException {
-    int number = 1 + fetchLargestNodeId(member);
+    int largest =
+        fetchMetadata(member).brokers().stream()
+            .mapToInt(MetadataResponseBroker::nodeId)
+            .max()
+            .orElseThrow(() -> new IOException("that broker knows no online broker yet"));
     String rejection = "";
     for (int i = 0; i < MAX_ATTEMPTS; i++) {
-      NodeId wanted = new NodeId(number + i);
+      NodeId wanted = new NodeId(largest + 1 + i);
       PeerSocket socket = PeerSocket.connect(member, security);
-      switch (greet(socket, wanted)) {
+      switch (greetMember(socket, helloAs(wanted))) {
         case PeerHello.Response.Welcome(PeerHello by) -> {
-          if (by.cluster().isEmpty()) {
-            socket.close();
-            throw new IOException("that broker has not joined a cluster yet");
-          }
           if (!by.voters().contains(wanted)) {
             claim = Optional.of(socket);
             return wanted;
@@ -123,21 +186,28 @@ final class NodeIdClaim {
             .formatted(member, MAX_ATTEMPTS, rejection));
   }
 
-  private PeerHello.Response greet(PeerSocket socket, NodeId as) throws IOException {
-    var hello =
-        new PeerHello(as, process, Optional.empty(), own, List.of(), List.of())
-            .withFeatures(Feature.supported())
-            .at(System.currentTimeMillis());
+  private PeerHello helloAs(NodeId node) {
+    return new PeerHello(node, process, Optional.empty(), own, List.of(), List.of())
+        .withFeatures(Feature.supported())
+        .at(System.currentTimeMillis());
+  }
+
+  /** Closes the socket if it throws. */
+  private static PeerHello.Response greetMember(PeerSocket socket, PeerHello hello)
+      throws IOException {
     try {
-      return socket.greet(hello);
+      PeerHello.Response response = socket.greet(hello);
+      if (response instanceof PeerHello.Response.Welcome(PeerHello by) && by.cluster().isEmpty()) {
+        throw new IOException("that broker has not joined a cluster yet");
+      }
+      return response;
     } catch (IOException | PeerHello.VersionMismatchException e) {
       socket.close();
       throw e;
     }
   }
 
-  /** Returns the largest node ID in the member's Metadata response. */
-  private int fetchLargestNodeId(Endpoint member) throws IOException {
+  private MetadataResponseData fetchMetadata(Endpoint member) throws IOException {
     var ask = new MetadataRequest(new MetadataRequestData().setTopics(List.of()), METADATA_VERSION);
     ByteBuffer body =
         ask.serializeWithHeader(new RequestHeader(ApiKeys.METADATA, METADATA_VERSION, "", 0));
@@ -146,8 +216,7 @@ final class NodeIdClaim {
           socket.exchange(
               ByteBuffer.allocate(4 + body.remaining()).putInt(body.remaining()).put(body).flip());
       response.getInt(); // correlation ID
-      return new MetadataResponseData(new ByteBufferAccessor(response), METADATA_VERSION)
-          .brokers().stream().mapToInt(MetadataResponseBroker::nodeId).max().orElseThrow();
+      return new MetadataResponseData(new ByteBufferAccessor(response), METADATA_VERSION);
     } catch (EOFException e) {
       findReason(member);
       throw e;
@@ -162,7 +231,7 @@ final class NodeIdClaim {
    */
   private void findReason(Endpoint member) throws IOException {
     try (PeerSocket socket = PeerSocket.connect(member, security)) {
-      greet(socket, new NodeId(0));
+      socket.greet(helloAs(new NodeId(0)));
     }
   }
 }

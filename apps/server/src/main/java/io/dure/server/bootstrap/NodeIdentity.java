@@ -9,6 +9,7 @@ import io.dure.config.Feature;
 import io.dure.config.NodeKeys;
 import io.dure.net.BrokerSecurity;
 import io.dure.runtime.states.ReplicaStates;
+import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.server.config.Config;
 import io.dure.server.config.VoterConfig;
 import io.dure.server.directory.DataDirectory;
@@ -17,6 +18,7 @@ import io.dure.wire.ListenerAddress;
 import io.dure.wire.PeerHello;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -36,7 +38,7 @@ public final class NodeIdentity {
 
   /**
    * Obtains the node ID from the data directory, the settings, or the cluster being joined. The
-   * last case blocks until a member responds.
+   * last case blocks until a member responds, also after an interrupted join.
    *
    * @param directory the path of the data directory, for messages
    * @param process the ID of this incarnation of the broker
@@ -55,6 +57,26 @@ public final class NodeIdentity {
         config.voters().map(list -> list.founders(self)).orElse(config.list(NodeKeys.CLUSTER));
     dataDirectoryHistory = ReplicaStates.directoryHistory(disk).with(process);
     hello = helloFrom(listen);
+    if (hasUnfinishedJoin(config)) {
+      List<Endpoint> members = Membership.addresses(config, Optional.of(meta));
+      var renewed = new NodeIdClaim(members, process, listen, security);
+      renewed.renew(self, dataDirectoryHistory, directory);
+      claim = Optional.of(renewed);
+    }
+  }
+
+  /**
+   * Returns whether an earlier process stored an assigned ID, but stopped before its registration.
+   * A directory whose {@code replica-states} is lost differs from this in that it has replicas.
+   */
+  private boolean hasUnfinishedJoin(Config config) {
+    return !config.isGiven(NodeKeys.NODE_ID)
+        && founders.isEmpty()
+        && (config.isGiven(NodeKeys.JOIN) || !meta.members().isEmpty())
+        && meta.cluster().isPresent()
+        && !meta.voters().contains(meta.node())
+        && dataDirectoryHistory.registeredAt() < 0
+        && PartitionDirectories.listExcept(Set.of(PartitionDirectories.METADATA), disk).isEmpty();
   }
 
   private MetaProperties read(

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The connections between this broker and its peers. A broker sends only on connections that it has
@@ -211,11 +212,13 @@ public final class PeerLinks implements Outbox {
       }
       Optional<String> rejection = admit(hello, connection);
       if (rejection.isPresent()) {
-        log.warn(
-            "rejecting broker {} at {}: {}",
-            hello.node().value(),
-            hello.endpoint(),
-            rejection.get());
+        // A joining broker tries the next ID, and reports the reason if that does not help.
+        log.atLevel(hello.isIdClaim() ? Level.DEBUG : Level.WARN)
+            .log(
+                "rejecting broker {} at {}: {}",
+                hello.node().value(),
+                hello.endpoint(),
+                rejection.get());
         return new PeerHello.Response.Rejection(rejection.get(), currentHello());
       }
       events.onPeerHello(hello);

@@ -272,7 +272,10 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
 
   /** Records the process ID sent by a node. */
   public void onAlive(NodeId from, UUID process) {
-    previousIncarnations.onHeard(from, process);
+    // Only a voter makes promises before its node is registered. Another ID may be assigned again.
+    if (published.image().broker(from).isPresent() || quorum.voters().contains(from)) {
+      previousIncarnations.onHeard(from, process);
+    }
     processes.onAlive(from, process);
   }
 

@@ -10,8 +10,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests brokers that join without a configured broker ID. */
 @Timeout(180)
 class JoiningIT {
+  /** Two of the three voters. Without them, no broker can be registered. */
+  private static final List<Integer> MAJORITY = List.of(2, 3);
+
   @TempDir
   @SuppressWarnings("NullAway.Init")
   Path directory;
@@ -77,6 +85,96 @@ class JoiningIT {
       offline.restart();
       assertThat(offline.brokerId()).isEqualTo(4);
     }
+  }
+
+  @Test
+  @Tag("soak")
+  void brokersThatJoinThroughDifferentMembersReceiveDifferentIds() {
+    try (ClusterFork cluster = ClusterFork.start(3, directory)) {
+      cluster.join(directory);
+      stopMajority(cluster);
+      BrokerFork first = startUnregistered("first", cluster.address(1));
+      BrokerFork second = startUnregistered("second", cluster.address(4));
+      restartMajority(cluster);
+
+      assertThat(List.of(first.brokerId(), second.brokerId())).containsExactly(5, 6);
+    }
+  }
+
+  @Test
+  @Tag("soak")
+  void interruptedJoinKeepsAnIdThatIsStillFree() {
+    try (ClusterFork cluster = ClusterFork.start(3, directory)) {
+      BrokerFork interrupted = interruptJoin(cluster);
+
+      interrupted.restart();
+
+      assertThat(interrupted.brokerId()).isEqualTo(4);
+    }
+  }
+
+  @Test
+  @Tag("soak")
+  void interruptedJoinDoesNotHarmTheNextOwnerOfItsId() throws Exception {
+    try (ClusterFork cluster = ClusterFork.start(3, directory)) {
+      BrokerFork interrupted = interruptJoin(cluster);
+      List<String> joining = List.of("--join", cluster.address(1));
+      BrokerFork owner = track(BrokerFork.start("owner", FreePorts.next(), directory, joining));
+      assertThat(owner.brokerId()).isEqualTo(4);
+      cluster.create("solo", List.of(4), Map.of());
+      assertThat(append(cluster)).isZero();
+
+      assertIsRefused(interrupted, "broker ID 4 is used by two brokers");
+      owner.stop();
+      assertIsRefused(interrupted, "broker ID 4 now belongs to another broker");
+      owner.restart();
+
+      assertThat(append(cluster)).isEqualTo(1);
+      assertThat(owner.logTail()).doesNotContain("outdated copy");
+    }
+  }
+
+  private static void assertIsRefused(BrokerFork broker, String reason) {
+    broker.restart();
+    assertThat(broker.awaitReadyOrExit()).as("ready").isFalse();
+    assertThat(broker.logTail().lines().toList().getLast())
+        .contains(reason, "holds no records", "delete it");
+  }
+
+  /** Returns the offset of a new record in the topic {@code solo}. */
+  private static long append(ClusterFork cluster) throws Exception {
+    Map<String, Object> settings =
+        Map.of("bootstrap.servers", cluster.bootstrap(), "enable.metrics.push", false);
+    try (var producer =
+        new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+      return producer.send(new ProducerRecord<>("solo", "x")).get().offset();
+    }
+  }
+
+  /** Kills a broker that has stored its ID, but has not been registered. */
+  private BrokerFork interruptJoin(ClusterFork cluster) {
+    stopMajority(cluster);
+    BrokerFork interrupted = startUnregistered("interrupted", cluster.address(1));
+    interrupted.kill();
+    restartMajority(cluster);
+    return interrupted;
+  }
+
+  /** Starts a broker, and waits until it reports that it cannot be registered. */
+  private BrokerFork startUnregistered(String name, String member) {
+    List<String> joining = List.of("--join", member);
+    BrokerFork broker = track(BrokerFork.start(name, FreePorts.next(), directory, joining));
+    await().atMost(Duration.ofSeconds(60)).until(() -> broker.logTail().contains("waiting for"));
+    return broker;
+  }
+
+  private static void stopMajority(ClusterFork cluster) {
+    MAJORITY.forEach(node -> cluster.broker(node).kill());
+  }
+
+  private static void restartMajority(ClusterFork cluster) {
+    MAJORITY.forEach(node -> cluster.broker(node).restart());
+    MAJORITY.forEach(node -> cluster.broker(node).awaitReady());
   }
 
   /**
