@@ -120,7 +120,7 @@ record StatusText(TerminalOutput output, MirrorReport mirror) {
         shown.stream().map(this::cells).toList());
     if (shown.size() < all.size()) {
       output.line(
-          "and %s with no more lag; -o json lists all"
+          "and %s with the same or a smaller lag; -o json lists all"
               .formatted(Plural.count(all.size() - shown.size(), "other partition")));
     }
   }

@@ -65,6 +65,7 @@ final class PartitionCopier implements StateSaver.Requester {
   private long compactedEnd;
   private Optional<FetchMemory.Reservation> response = Optional.empty();
   private Optional<String> problem = Optional.empty();
+  private Optional<String> lastRejection = Optional.empty();
 
   /**
    * @param onChange called whenever the partition may have become ready to fetch, or stopped being
@@ -121,6 +122,11 @@ final class PartitionCopier implements StateSaver.Requester {
   /** Returns the condition in this cluster that prevents progress, if any. */
   Optional<String> problem() {
     return problem;
+  }
+
+  /** Returns why the last append was rejected, also while the records are being fetched again. */
+  Optional<String> lastRejection() {
+    return lastRejection.filter(_ -> copy.committed() < copy.sourceEnd().orElse(0L));
   }
 
   /** Returns whether the log has been described, so that the core's offsets are meaningful. */
@@ -263,7 +269,8 @@ final class PartitionCopier implements StateSaver.Requester {
         context.home(),
         rejection -> {
           copiedBytes += rejection.isEmpty() ? sizeBytes : 0;
-          finish(rejection.map(reason -> "The records cannot be written: " + reason + "."));
+          lastRejection = rejection.map(reason -> "The records cannot be written: " + reason + ".");
+          finish(lastRejection);
         },
         committed -> {
           uncommittedAppends--;

@@ -265,7 +265,9 @@ final class Route {
         lag,
         behindMs,
         contactAgeMs,
-        copier.problem().or(() -> problem.filter(_ -> copier.isCopying())),
+        copier
+            .problem()
+            .or(() -> problem.or(copier::lastRejection).filter(_ -> copier.isCopying())),
         copier.copiedBytes(),
         bytesPerSecond,
         Stream.concat(

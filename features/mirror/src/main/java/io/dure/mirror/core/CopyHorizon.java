@@ -11,7 +11,9 @@ final class CopyHorizon {
   private record Mark(long highWatermark, long wallMs) {}
 
   private long completeAtMs = -1;
-  private boolean observed;
+
+  /** When this leader last saw the copy complete, or first tried to fill an empty one. */
+  private Optional<Long> observedAtMs = Optional.empty();
 
   /** The oldest observation that the copy has not reached. */
   private Optional<Mark> mark = Optional.empty();
@@ -24,7 +26,8 @@ final class CopyHorizon {
   /** Restarts for a copy that has no record, and therefore needs no earlier tombstone. */
   void restart(long wallMs) {
     mark = Optional.empty();
-    advance(wallMs);
+    completeAtMs = Math.max(completeAtMs, wallMs);
+    observedAtMs = observedAtMs.or(() -> Optional.of(wallMs));
   }
 
   void observe(long highWatermark, long wallMs, long committed) {
@@ -44,7 +47,7 @@ final class CopyHorizon {
 
   private void advance(long wallMs) {
     completeAtMs = Math.max(completeAtMs, wallMs);
-    observed = true;
+    observedAtMs = Optional.of(completeAtMs);
   }
 
   /** Returns the latest known time, which is safe but may be too early. */
@@ -52,8 +55,7 @@ final class CopyHorizon {
     return completeAtMs;
   }
 
-  /** Returns the time only if this leader has observed it. */
   Optional<Long> observedAtMs() {
-    return observed ? Optional.of(completeAtMs) : Optional.empty();
+    return observedAtMs;
   }
 }

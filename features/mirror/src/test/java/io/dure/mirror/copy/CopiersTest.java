@@ -116,6 +116,27 @@ class CopiersTest {
     assertInSync("b");
   }
 
+  /** The copy of a has records, and that of b has none. */
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "b"})
+  void rejectedAppendIsReportedUntilItSucceeds(String topic) {
+    node.isDiskFull = true;
+    node.source.get(topic).write("k=3");
+    node.loop.advance(5_000);
+
+    for (int elapsedMs = 0; elapsedMs < 10_000; elapsedMs += 10) {
+      CopyProgress progress = node.progress(topic);
+      assertThat(progress.problem()).get().asString().contains("the disk is full");
+      assertThat(progress.behindMs().orElseThrow()).isGreaterThan(elapsedMs);
+      node.loop.advance(10);
+    }
+
+    node.isDiskFull = false;
+    node.settle();
+    assertInSync(topic);
+    assertThat(node.progress(topic).problem()).isEmpty();
+  }
+
   @Test
   void gapAtTheEndIsNamedUntilARecordFollows() {
     node.followPolicy("a", "compact");

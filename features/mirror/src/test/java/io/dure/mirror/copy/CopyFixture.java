@@ -120,6 +120,7 @@ final class CopyFixture implements CopiedLogs {
   final Map<String, Log> source = Map.of("a", new Log(), "b", new Log());
   final Map<String, Log> copies = Map.of("a", new Log(), "b", new Log());
   boolean throttled;
+  boolean isDiskFull;
 
   /** The offset of the only group of the source for topic a. */
   Optional<Long> groupOffset = Optional.empty();
@@ -541,6 +542,10 @@ final class CopyFixture implements CopiedLogs {
       Executor caller,
       Consumer<Optional<String>> written,
       Consumer<Boolean> committed) {
+    if (isDiskFull) {
+      caller.execute(() -> written.accept(Optional.of("the disk is full")));
+      return;
+    }
     Log log = copy(partition);
     for (int at = batches.position(); at < batches.limit(); ) {
       int size = (int) BatchFormat.sizeBytes(batches, at);
