@@ -6,7 +6,9 @@ import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorRecovery;
 import io.dure.model.MirrorSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /**
@@ -27,7 +29,18 @@ public sealed interface MirrorAdminRequest<R> extends AdminRequest<R> {
   @Id(152)
   record DescribeMirrors(Optional<String> name)
       implements MirrorAdminRequest<DescribeMirrors.Response> {
-    public record Response(List<MirrorReport> mirrors) {}
+    public record Response(List<MirrorReport> mirrors) {
+      /** Returns the name of the mirror for each topic that is still a read-only copy. */
+      public Map<String, String> mirrorsByCopy() {
+        Map<String, String> names = new TreeMap<>();
+        for (MirrorReport mirror : mirrors) {
+          mirror.topics().stream()
+              .filter(topic -> !topic.phase().isWritable())
+              .forEach(topic -> names.put(topic.name(), mirror.name()));
+        }
+        return names;
+      }
+    }
   }
 
   /** Replaces the values that are present. A new source must have the same cluster ID. */

@@ -1,6 +1,7 @@
 package io.dure.cli.client;
 
 import io.dure.rpc.BackupAdminRequest.DescribeTiers;
+import io.dure.rpc.MirrorAdminRequest.DescribeMirrors;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +44,17 @@ public final class OptionalDetails {
           : cluster.connection().dureAdmin().call(new DescribeTiers(topics), timeoutMs(cluster));
     } catch (ExecutionException | KafkaException _) {
       return none;
+    }
+  }
+
+  /** Returns the name of the mirror for each read-only copy. Kafka has none. */
+  public static Map<String, String> mirrorsByCopy(ClusterOptions cluster)
+      throws InterruptedException {
+    var request = new DescribeMirrors(Optional.empty());
+    try {
+      return cluster.connection().dureAdmin().call(request, timeoutMs(cluster)).mirrorsByCopy();
+    } catch (ExecutionException | KafkaException _) {
+      return Map.of();
     }
   }
 }

@@ -20,6 +20,7 @@ import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.config.NodeKeys;
 import io.dure.config.Setting;
 import io.dure.config.Settings;
+import io.dure.config.TopicKeys;
 import io.dure.security.AclOperation;
 import io.dure.text.Json;
 import java.util.ArrayList;
@@ -264,6 +265,9 @@ public final class ConfigCommand {
                 .toList();
         warnings.addAll(SettingWarnings.print(target.kind().scope(), keys));
         warnings.addAll(SettingWarnings.print(example.unknownListeners(keys)));
+        if (example.isTopicOfDure()) {
+          warnings.addAll(SettingWarnings.print(OverwrittenSettings.of(cluster, names, changes)));
+        }
         Map<String, Object> json =
             object(
                 "target",
@@ -407,6 +411,12 @@ public final class ConfigCommand {
               ? ConfigTarget.example(ConfigTarget.Kind.BROKER, admin).orElse(target)
               : target;
       return new Example(example, ConfigView.read(admin, example));
+    }
+
+    /** Kafka lacks this setting, and logs an error if it receives a request of Dure. */
+    boolean isTopicOfDure() {
+      return target.kind() == ConfigTarget.Kind.TOPIC
+          && views.stream().anyMatch(view -> view.key().equals(TopicKeys.DURABILITY.key()));
     }
 
     /** Returns a warning for each key that names a listener that the broker does not have. */

@@ -164,19 +164,11 @@ final class TruncateCommand implements Callable<Integer>, RequiredAccess.Known {
         "the topic's settings do not allow it; cleanup.policy must include delete (see %s config describe topic %s)"
             .formatted(DURE, CommandWords.last(name));
     try {
-      return cluster
-          .connection()
-          .dureAdmin()
-          .call(new DescribeMirrors(Optional.empty()))
-          .mirrors()
-          .stream()
-          .filter(mirror ->
-              mirror.topics().stream()
-                  .anyMatch(it -> it.name().equals(name) && !it.phase().isWritable()))
-          .findFirst()
+      var mirrors = cluster.connection().dureAdmin().call(new DescribeMirrors(Optional.empty()));
+      return Optional.ofNullable(mirrors.mirrorsByCopy().get(name))
           .map(mirror ->
               "the topic is read-only, because mirror %s copies it; truncate it on the source, or promote it first"
-                  .formatted(mirror.name()))
+                  .formatted(mirror))
           .orElse(settings);
     } catch (AuthorizationException e) {
       return "the topic is read-only because a mirror copies it, or " + settings;

@@ -143,6 +143,10 @@ class MirrorOperationsIT {
             "mirror delete old")) {
       assertThat(failure(target.run(line))).as(line).contains("read-only", "old");
     }
+    assertThat(target.run("config set topic orders retention.ms=7d").errors())
+        .contains("mirror old copies topic orders, and will overwrite retention.ms");
+    assertThat(target.run("config set topic orders durability=flushed").errors()).isEmpty();
+    assertThat(source.run("config set topic orders retention.ms=7d").errors()).isEmpty();
 
     assertThat(target.ok("mirror delete old --erase-topics --yes")).contains("erased topic orders");
     assertThat(source.read("any")).containsExactly("0=a", "1=b");
