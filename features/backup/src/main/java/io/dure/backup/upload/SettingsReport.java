@@ -10,10 +10,12 @@ import io.dure.config.BackupKeys;
 import io.dure.rpc.BackupRequest.DescribeSettings;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.peer.RequestHandlers;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** Reports this node's startup settings to the controller. Confined to the home event loop. */
 public final class SettingsReport {
@@ -23,6 +25,9 @@ public final class SettingsReport {
   /** Computed once, because that is slow. */
   private Optional<Long> secretDigest = Optional.empty();
 
+  /** The requests that wait for the digest. On a busy machine, it outlasts their timeout. */
+  private final List<Consumer<Optional<DescribeSettings.Response>>> waiting = new ArrayList<>();
+
   public SettingsReport(BackupServices services, List<BrokerConfig> configs) {
     this.services = services;
     startupKeys.addAll(services.broker().staticDefaults().keySet());
@@ -31,15 +36,20 @@ public final class SettingsReport {
 
   public void registerWith(RequestHandlers peers) {
     peers.register(
-        DescribeSettings.class,
-        (_, respond) ->
-            services
-                .home()
-                .execute(() ->
-                    describe()
-                        .run(
-                            it -> respond.accept(Optional.of(it)),
-                            _ -> respond.accept(Optional.empty()))));
+        DescribeSettings.class, (_, respond) -> services.home().execute(() -> onRequest(respond)));
+  }
+
+  private void onRequest(Consumer<Optional<DescribeSettings.Response>> respond) {
+    waiting.add(respond);
+    if (waiting.size() == 1) {
+      describe().run(it -> respondToAll(Optional.of(it)), _ -> respondToAll(Optional.empty()));
+    }
+  }
+
+  private void respondToAll(Optional<DescribeSettings.Response> response) {
+    var all = List.copyOf(waiting);
+    waiting.clear();
+    all.forEach(it -> it.accept(response));
   }
 
   private Async<DescribeSettings.Response> describe() {
