@@ -1,6 +1,8 @@
 package io.dure.cli.terminal;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** Prints what a command waits for, and a last message if the user interrupts it. Thread-safe. */
@@ -13,7 +15,10 @@ public final class ProgressLines implements AutoCloseable {
   private final TerminalOutput output;
   private final Thread hook;
   private List<String> printed = List.of();
-  private long printedNs;
+  private long intervalStartNs = System.nanoTime();
+
+  /** The lines of this interval, without their numbers. Several problems may take turns. */
+  private final Set<String> recent = new HashSet<>();
 
   public ProgressLines(TerminalOutput output, String ifInterrupted) {
     this.output = output;
@@ -23,13 +28,14 @@ public final class ProgressLines implements AutoCloseable {
   }
 
   public synchronized void print(List<String> lines) {
-    boolean isDue = System.nanoTime() - printedNs >= REPEAT_NS;
-    if (lines.equals(printed)
-        || (!isDue && withoutNumbers(lines).equals(withoutNumbers(printed)))) {
+    if (System.nanoTime() - intervalStartNs >= REPEAT_NS) {
+      intervalStartNs = System.nanoTime();
+      recent.clear();
+    }
+    if (lines.equals(printed) || !recent.add(withoutNumbers(lines))) {
       return;
     }
     printed = lines;
-    printedNs = System.nanoTime();
     lines.stream().limit(MAX_LINES).forEach(line -> output.line("  " + line));
     if (lines.size() > MAX_LINES) {
       output.line("  and " + (lines.size() - MAX_LINES) + " more");
