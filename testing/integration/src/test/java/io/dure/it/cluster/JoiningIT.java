@@ -124,12 +124,16 @@ class JoiningIT {
       cluster.create("solo", List.of(4), Map.of());
       assertThat(append(cluster)).isZero();
 
+      owner.stop();
+      owner.restart();
+      assertThat(append(cluster)).as("the offset after an ordinary restart").isEqualTo(1);
+
       assertIsRefused(interrupted, "broker ID 4 is used by two brokers");
       owner.stop();
       assertIsRefused(interrupted, "broker ID 4 now belongs to another broker");
       owner.restart();
 
-      assertThat(append(cluster)).isEqualTo(1);
+      assertThat(append(cluster)).isEqualTo(2);
       assertThat(owner.logTail()).doesNotContain("outdated copy");
     }
   }
