@@ -201,7 +201,7 @@ class TransactionsIT {
     }
     var random = new Random(7);
     List<Processor> zombies = new ArrayList<>();
-    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(45);
+    long deadlineNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(4);
     int done = 0;
     int kills = 0;
     Processor processor = new Processor(cluster.bootstrap());
@@ -234,6 +234,7 @@ class TransactionsIT {
     for (int i = 0; i < inputs; i++) {
       expected.add("o" + i);
     }
+    assertThat(done).as("the inputs that were committed before the deadline").isEqualTo(inputs);
     assertThat(kills).isEqualTo(3);
     assertThat(readCommitted("out", 4, inputs)).containsExactlyInAnyOrderElementsOf(expected);
   }
