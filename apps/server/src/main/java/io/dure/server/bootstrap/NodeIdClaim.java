@@ -94,8 +94,8 @@ final class NodeIdClaim {
       if (rejection.isPresent()) {
         socket.close();
         throw new ConfigException(
-            ("%s. The data directory %s is from an unfinished join and holds no records; delete it"
-                    + " to obtain a new ID")
+            ("%s. The data directory %s is from an unfinished join and holds no records; if"
+                    + " another broker has its ID, delete it to obtain a new one")
                 .formatted(rejection.get(), directory));
       }
       claim = Optional.of(socket);

@@ -9,7 +9,6 @@ import io.dure.config.Feature;
 import io.dure.config.NodeKeys;
 import io.dure.net.BrokerSecurity;
 import io.dure.runtime.states.ReplicaStates;
-import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.server.config.Config;
 import io.dure.server.config.VoterConfig;
 import io.dure.server.directory.DataDirectory;
@@ -18,7 +17,6 @@ import io.dure.wire.ListenerAddress;
 import io.dure.wire.PeerHello;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -76,7 +74,7 @@ public final class NodeIdentity {
         && meta.cluster().isPresent()
         && !meta.voters().contains(meta.node())
         && dataDirectoryHistory.registeredAt() < 0
-        && PartitionDirectories.listExcept(Set.of(PartitionDirectories.METADATA), disk).isEmpty();
+        && !DataDirectory.hasPartitions(disk);
   }
 
   private MetaProperties read(

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.dure.it.fixture.BrokerFork;
 import io.dure.it.fixture.ClusterFork;
 import io.dure.test.FreePorts;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -135,6 +136,26 @@ class JoiningIT {
 
       assertThat(append(cluster)).isEqualTo(2);
       assertThat(owner.logTail()).doesNotContain("outdated copy");
+    }
+  }
+
+  /** Like an unfinished join, this directory has no record of a registration. */
+  @Test
+  @Tag("soak")
+  void damagedDirectoryWithRecordsIsNotTakenForAnUnfinishedJoin() throws Exception {
+    try (ClusterFork cluster = ClusterFork.start(3, directory)) {
+      List<String> joining = List.of("--join", cluster.address(1));
+      BrokerFork damaged = track(BrokerFork.start("damaged", FreePorts.next(), directory, joining));
+      cluster.create("solo", List.of(damaged.brokerId()), Map.of());
+      assertThat(append(cluster)).isZero();
+      damaged.stop();
+      Files.delete(directory.resolve("damaged/replica-states"));
+      Files.delete(directory.resolve("damaged/replica-states.copy"));
+      Files.delete(directory.resolve("damaged/solo-0/partition.metadata"));
+
+      damaged.restart();
+
+      assertThat(damaged.awaitReadyOrExit()).as(damaged::logTail).isTrue();
     }
   }
 
