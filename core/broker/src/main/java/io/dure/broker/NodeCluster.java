@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /**
  * The {@link Cluster} of a running broker, backed by this process's {@link Node}. Thread-safe
@@ -55,6 +57,11 @@ public record NodeCluster(
   @Override
   public boolean hasCaughtUp() {
     return node.hasCaughtUp();
+  }
+
+  @Override
+  public void awaitLatestMetadata(Executor caller, Consumer<Boolean> done) {
+    node.awaitLatestMetadata(caller, done);
   }
 
   @Override

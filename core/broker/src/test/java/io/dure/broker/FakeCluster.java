@@ -83,6 +83,9 @@ public final class FakeCluster implements Cluster {
   public final AuditTrail audit =
       new AuditTrail((_, entries) -> audited.addAll(entries), Runnable::run);
 
+  /** Committed records that this node applies only when it waits for the latest metadata. */
+  public final List<MetadataRecord> unapplied = new ArrayList<>();
+
   public boolean current = true;
   public boolean caughtUp = true;
   public Map<NodeId, Long> unheard = Map.of();
@@ -262,6 +265,16 @@ public final class FakeCluster implements Cluster {
   @Override
   public boolean hasCaughtUp() {
     return caughtUp;
+  }
+
+  @Override
+  public void awaitLatestMetadata(Executor caller, Consumer<Boolean> done) {
+    boolean isReachable = controller.isPresent();
+    if (isReachable) {
+      unapplied.forEach(this::write);
+      unapplied.clear();
+    }
+    caller.execute(() -> done.accept(isReachable));
   }
 
   @Override

@@ -166,6 +166,24 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
         implements Listing<ListTransactions.Entry> {}
   }
 
+  /**
+   * Requests the end offset (exclusive) of the committed metadata from the controller, which first
+   * confirms that it has not been replaced. Requires {@code dure.version} 3.
+   */
+  @Id(74)
+  record CommittedMetadataEnd() implements PeerRequest<CommittedMetadataEnd.Response> {
+    public record Response(long offset) {}
+  }
+
+  /**
+   * Requests the epoch of the metadata log that a voter has adopted. There is no response if it may
+   * have lost its epoch. Requires {@code dure.version} 3.
+   */
+  @Id(75)
+  record QuorumEpoch() implements PeerRequest<QuorumEpoch.Response> {
+    public record Response(int epoch) {}
+  }
+
   /** One deletion of a topic, identified by its wall-clock time. */
   record Deletion(TopicId topic, long deletedMs) {}
 

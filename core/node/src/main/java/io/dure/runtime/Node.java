@@ -16,6 +16,8 @@ import io.dure.quorum.QuorumSettings;
 import io.dure.replication.ReplicaSettings;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.loop.Loop;
+import io.dure.runtime.metadata.ControllerCheck;
+import io.dure.runtime.metadata.MetadataCatchUp;
 import io.dure.runtime.metadata.MetadataHost;
 import io.dure.runtime.metadata.MetadataMemory;
 import io.dure.runtime.metadata.MetadataStatus;
@@ -71,6 +73,7 @@ public final class Node {
   private final ControllerRpcClient controllerRpcClient;
   private final BrokerRpcClient brokerRpcClient;
   private final BrokerRequests requests;
+  private final MetadataCatchUp catchUp;
   private final ConcurrentHashMap<String, Partitions.LeadershipListener> listeners =
       new ConcurrentHashMap<>();
   private final PeerGate gate;
@@ -145,6 +148,9 @@ public final class Node {
             brokerLifecycle,
             controllerRpcClient,
             brokerRpcClient);
+    this.catchUp = new MetadataCatchUp(contexts.getFirst(), metadata.published(), requests);
+    new ControllerCheck(contexts.getFirst(), metadata, requests)
+        .registerWith(peerEvents.controllerHandlers(), peerEvents.brokerHandlers());
     this.images =
         new ImagePublisher(
             contexts.getFirst(), metadata.published(), replicasByLoop, brokerLifecycle);
@@ -196,6 +202,7 @@ public final class Node {
   private void tickRequests() {
     controllerRpcClient.onTick(environment.clock().nowMs());
     brokerRpcClient.onTick(environment.clock().nowMs());
+    catchUp.onTick();
   }
 
   private void expireStrayDirectories() {
@@ -370,6 +377,15 @@ public final class Node {
    */
   public boolean isCurrent() {
     return hasCaughtUp() && !metadata.published().isMinority();
+  }
+
+  /**
+   * Waits until the image contains everything committed before this call, for a decision that
+   * cannot be corrected later. {@code done} receives false after a timeout. Requires {@code
+   * dure.version} 3.
+   */
+  public void awaitLatestMetadata(Executor caller, Consumer<Boolean> done) {
+    metadataLoop().run(() -> catchUp.await(caller, done));
   }
 
   public MetadataStatus metadata() {

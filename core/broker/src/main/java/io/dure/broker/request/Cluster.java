@@ -40,6 +40,9 @@ public interface Cluster {
   /** See {@link io.dure.runtime.Node#hasCaughtUp}. */
   boolean hasCaughtUp();
 
+  /** See {@link io.dure.runtime.Node#awaitLatestMetadata}. */
+  void awaitLatestMetadata(Executor caller, Consumer<Boolean> done);
+
   /**
    * Returns the leader to which clients are directed for a partition (see {@link
    * io.dure.runtime.Node#leaderForClients}).

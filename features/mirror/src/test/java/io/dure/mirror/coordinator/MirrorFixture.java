@@ -377,6 +377,11 @@ final class MirrorFixture implements Cluster, BrokerRequests {
   }
 
   @Override
+  public void awaitLatestMetadata(Executor caller, Consumer<Boolean> done) {
+    caller.execute(() -> done.accept(true));
+  }
+
+  @Override
   public boolean isCurrent() {
     return true;
   }
