@@ -92,6 +92,7 @@ final class SharePartitionHost implements StateLoader.Listener {
   private final ShareServices services;
   private final ShareKey key;
   private final Owner owner;
+  private final StartOffset startOffset;
   private final Fetchers fetchers = new Fetchers();
 
   /** The requests of other nodes that wait for the load, each within its limit of requests. */
@@ -108,6 +109,7 @@ final class SharePartitionHost implements StateLoader.Listener {
     this.owner = owner;
     this.services = services;
     this.key = key;
+    this.startOffset = new StartOffset(services, key);
   }
 
   Optional<LoadedPartition> loaded() {
@@ -224,7 +226,7 @@ final class SharePartitionHost implements StateLoader.Listener {
     Optional<Reservation> reserved = services.memory().tryReserve(name(), bytes);
     reserved.ifPresent(memory -> {
       state = new State.Loading(memory);
-      new StateLoader(services, key, memory, this).start(leader.get().epoch());
+      new StateLoader(services, key, startOffset, memory, this).start(leader.get().epoch());
     });
     return reserved.isPresent();
   }
@@ -244,6 +246,7 @@ final class SharePartitionHost implements StateLoader.Listener {
   @Override
   public void onLoaded(SharePartition core, long owner, boolean choseStart) {
     if (state instanceof State.Loading(Reservation memory)) {
+      startOffset.onLoaded();
       var partition =
           new LoadedPartition(
               services,

@@ -15,9 +15,13 @@ import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareRequest;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions;
+import io.dure.runtime.partition.api.Partitions.Locate;
+import io.dure.runtime.partition.api.Partitions.LocateOutcome;
 import io.dure.share.core.ShareDefaults;
+import io.dure.share.core.ShareSettings;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /** The dependencies of the share-partitions of one event loop. */
 record ShareServices(
@@ -44,6 +48,25 @@ record ShareServices(
 
   TopicSettings settingsOf(ClusterImage image, TopicImage topic) {
     return TopicSettings.effective(topic, image, cluster.self(), settings.staticDefaults());
+  }
+
+  ShareSettings settingsOf(ShareKey key) {
+    return defaults.forGroup(cluster.image(), key.groupId());
+  }
+
+  /** Looks up an offset in a partition that this node leads. Runs exactly one of the callbacks. */
+  void locate(ShareKey key, Locate what, LongConsumer found, Runnable failed) {
+    partitions.locate(
+        key.partition(),
+        what,
+        -1,
+        loop,
+        outcome -> {
+          switch (outcome) {
+            case LocateOutcome.Found it -> found.accept(it.offset());
+            case LocateOutcome.Rejected _ -> failed.run();
+          }
+        });
   }
 
   /** Returns the name of a share-partition for log messages. */

@@ -9,16 +9,12 @@ import io.dure.rpc.ShareRequest;
 import io.dure.rpc.ShareSummary;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.Locate;
-import io.dure.runtime.partition.api.Partitions.LocateOutcome;
 import io.dure.share.core.ShareError;
 import io.dure.share.core.SharePartition;
-import io.dure.share.core.ShareSettings;
-import io.dure.share.core.ShareSettings.OffsetReset;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,16 +43,23 @@ final class StateLoader {
 
   private final ShareServices services;
   private final ShareKey key;
+  private final StartOffset startOffset;
   private final Listener listener;
   private final Reservation memory;
   private final long owner;
   private final List<SharePage> pages = new ArrayList<>();
   private long pagesBytes;
 
-  StateLoader(ShareServices services, ShareKey key, Reservation memory, Listener listener) {
+  StateLoader(
+      ShareServices services,
+      ShareKey key,
+      StartOffset startOffset,
+      Reservation memory,
+      Listener listener) {
     this.memory = memory;
     this.services = services;
     this.key = key;
+    this.startOffset = startOffset;
     this.listener = listener;
     this.owner = services.rng().nextLong();
   }
@@ -69,9 +72,7 @@ final class StateLoader {
     services.requestCoordinator(
         key.groupId(),
         request,
-        response ->
-            response.ifPresentOrElse(
-                this::onStored, () -> listener.onLoadFailed(Optional.empty())));
+        response -> response.ifPresentOrElse(this::onStored, this::retryLater));
   }
 
   private void onStored(ShareRequest.Stored stored) {
@@ -81,7 +82,7 @@ final class StateLoader {
     }
     pagesBytes += stored.pages().stream().mapToLong(SharePartition::sizeBytes).sum();
     int archiving = stored.summary().map(ShareSummary::archiving).orElse(0);
-    if (!reserve(pagesBytes + SharePartition.sizeBytes(archiving, settings()), 0)) {
+    if (!reserve(pagesBytes + SharePartition.sizeBytes(archiving, services.settingsOf(key)), 0)) {
       return;
     }
     pages.addAll(stored.pages());
@@ -90,7 +91,7 @@ final class StateLoader {
     } else if (stored.summary().isPresent()) {
       restore(stored.summary().get());
     } else {
-      reset();
+      startOffset.choose(offset -> finish(ShareSummary.at(offset), true), this::retryLater);
     }
   }
 
@@ -120,28 +121,8 @@ final class StateLoader {
     return Optional.of(new ShareError(WireError.UNKNOWN_TOPIC_OR_PARTITION, message));
   }
 
-  private ShareSettings settings() {
-    return services.defaults().forGroup(services.cluster().image(), key.groupId());
-  }
-
-  /** Chooses the start offset of a partition that the group has not consumed before. */
-  private void reset() {
-    ShareSettings settings = settings();
-    Isolation isolation =
-        settings.readCommitted() ? Isolation.READ_COMMITTED : Isolation.READ_UNCOMMITTED;
-    LongConsumer start = offset -> finish(ShareSummary.at(offset), true);
-    switch (settings.offsetReset()) {
-      case OffsetReset.Earliest _ -> locate(new Locate.Earliest(), start);
-      case OffsetReset.Latest _ -> locate(new Locate.Latest(isolation), start);
-      case OffsetReset.ByDuration(long ms) ->
-          // The end is looked up first, so that a record that arrives in between is not skipped.
-          locate(
-              new Locate.Latest(isolation),
-              end ->
-                  locate(
-                      new Locate.AtTime(Math.max(0, services.now().wallMs() - ms), isolation),
-                      offset -> start.accept(offset < 0 ? end : offset)));
-    }
+  private void retryLater() {
+    listener.onLoadFailed(Optional.empty());
   }
 
   /**
@@ -150,7 +131,8 @@ final class StateLoader {
    * records, so they must be scanned again.
    */
   private void restore(ShareSummary stored) {
-    locate(
+    services.locate(
+        key,
         new Locate.Latest(Isolation.READ_UNCOMMITTED),
         logEnd -> {
           if (logEnd < stored.end()) {
@@ -161,29 +143,15 @@ final class StateLoader {
                 stored.end());
           }
           finish(stored.truncatedTo(logEnd), false);
-        });
-  }
-
-  private void locate(Locate what, LongConsumer then) {
-    services
-        .partitions()
-        .locate(
-            key.partition(),
-            what,
-            -1,
-            services.loop(),
-            outcome -> {
-              switch (outcome) {
-                case LocateOutcome.Found found -> then.accept(found.offset());
-                case LocateOutcome.Rejected _ -> listener.onLoadFailed(Optional.empty());
-              }
-            });
+        },
+        this::retryLater);
   }
 
   private void finish(ShareSummary summary, boolean choseStart) {
     SharePartition core;
     try {
-      core = new SharePartition(settings(), summary, pages, services.rng().nextLong());
+      core =
+          new SharePartition(services.settingsOf(key), summary, pages, services.rng().nextLong());
     } catch (MalformedData e) {
       listener.onLoadFailed(
           Optional.of(

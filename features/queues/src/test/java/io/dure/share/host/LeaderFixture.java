@@ -302,6 +302,12 @@ final class LeaderFixture implements Clock {
     stored.put(key, new Stored());
   }
 
+  /** Leaves the coordinator without a start offset, as for a new group. */
+  void deleteOffsets(ShareKey key) {
+    resetToStart(key);
+    stored.get(key).summary = Optional.empty();
+  }
+
   ShareSummary storedSummary(ShareKey key) {
     return stored.get(key).summary.orElseThrow();
   }
