@@ -9,6 +9,7 @@ import io.dure.config.Feature;
 import io.dure.config.NodeKeys;
 import io.dure.net.BrokerSecurity;
 import io.dure.runtime.states.ReplicaStates;
+import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.server.config.Config;
 import io.dure.server.config.VoterConfig;
 import io.dure.server.directory.DataDirectory;
@@ -74,7 +75,7 @@ public final class NodeIdentity {
         && meta.cluster().isPresent()
         && !meta.voters().contains(meta.node())
         && dataDirectoryHistory.registeredAt() < 0
-        && !DataDirectory.hasPartitions(disk);
+        && !PartitionDirectories.mayHoldRecords(disk);
   }
 
   private MetaProperties read(

@@ -4,11 +4,9 @@ import io.dure.base.Disk;
 import io.dure.config.ConfigException;
 import io.dure.pki.AdminFiles;
 import io.dure.pki.SecurityDirectory;
-import io.dure.runtime.storage.PartitionDirectories;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Determines which broker a data directory belongs to, before anything is written to it. */
@@ -28,8 +26,6 @@ public final class DataDirectory {
   /** A directory that a broker has used contains at least one of these entries. */
   private static final Set<String> BROKER_ENTRIES =
       Set.of("replica-states", "__cluster_metadata-0");
-
-  private static final Pattern PARTITION_NAME = Pattern.compile(".+-[0-9]+");
 
   private static final int MAX_NAMES_SHOWN = 3;
 
@@ -64,16 +60,6 @@ public final class DataDirectory {
               .formatted(path, summary(others)));
     }
     return Optional.empty();
-  }
-
-  /**
-   * Returns whether the directory has a partition other than the metadata log. Only the names
-   * decide, because a partition whose files are damaged may still hold records.
-   */
-  public static boolean hasPartitions(Disk disk) {
-    return disk.list("").stream()
-        .filter(name -> !name.equals(PartitionDirectories.METADATA))
-        .anyMatch(PARTITION_NAME.asMatchPredicate());
   }
 
   private static String summary(List<String> names) {

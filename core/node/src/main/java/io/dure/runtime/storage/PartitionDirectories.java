@@ -51,13 +51,8 @@ public final class PartitionDirectories {
   public static List<PartitionDirectory> listExcept(Set<String> known, Disk disk) {
     var found = new ArrayList<PartitionDirectory>();
     for (String directory : disk.list("")) {
-      int dash = directory.lastIndexOf('-');
-      String index = directory.substring(dash + 1);
-      if (!known.contains(directory)
-          && dash > 0
-          && !index.isEmpty()
-          && index.length() < 10
-          && index.chars().allMatch(Character::isDigit)) {
+      if (!known.contains(directory) && isPartitionName(directory)) {
+        String index = directory.substring(directory.lastIndexOf('-') + 1);
         readableMark(disk, directory)
             .ifPresent(topic ->
                 found.add(
@@ -66,6 +61,25 @@ public final class PartitionDirectories {
       }
     }
     return found;
+  }
+
+  /**
+   * Returns whether there is a partition other than the metadata log, including one that has been
+   * set aside. Only the names decide, because a partition whose files are damaged may still hold
+   * records.
+   */
+  public static boolean mayHoldRecords(Disk disk) {
+    return !StrayDirectories.list(disk).isEmpty()
+        || disk.list("").stream().anyMatch(name -> !name.equals(METADATA) && isPartitionName(name));
+  }
+
+  private static boolean isPartitionName(String directory) {
+    int dash = directory.lastIndexOf('-');
+    String index = directory.substring(dash + 1);
+    return dash > 0
+        && !index.isEmpty()
+        && index.length() < 10
+        && index.chars().allMatch(Character::isDigit);
   }
 
   private static Optional<TopicId> readableMark(Disk disk, String directory) {

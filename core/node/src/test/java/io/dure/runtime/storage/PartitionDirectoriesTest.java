@@ -27,6 +27,19 @@ class PartitionDirectoriesTest {
   private final SimDisk disk = new SimDisk(new SimRng(1));
 
   @Test
+  void partitionMayHoldRecordsWithoutItsFilesAndAfterItWasSetAside() {
+    disk.createDirectory(PartitionDirectories.METADATA);
+    disk.createDirectory("lost+found");
+    assertThat(PartitionDirectories.mayHoldRecords(disk)).isFalse();
+
+    disk.createDirectory(DIRECTORY);
+    assertThat(PartitionDirectories.mayHoldRecords(disk)).isTrue();
+
+    StrayDirectories.setAside(disk, DIRECTORY, 0, "its topic is unknown");
+    assertThat(PartitionDirectories.mayHoldRecords(disk)).isTrue();
+  }
+
+  @Test
   void fileCorruptOutsideTopicIdIsRewritten() {
     disk.createDirectory(DIRECTORY);
     PartitionDirectories.mark(disk, DIRECTORY, TOPIC);

@@ -163,7 +163,7 @@ class JoiningIT {
     broker.restart();
     assertThat(broker.awaitReadyOrExit()).as("ready").isFalse();
     assertThat(broker.logTail().lines().toList().getLast())
-        .contains(reason, "holds no records", "delete it");
+        .contains(reason, "holds no records", "if another broker has its ID, delete it");
   }
 
   /** Returns the offset of a new record in the topic {@code solo}. */
