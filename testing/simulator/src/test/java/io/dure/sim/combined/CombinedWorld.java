@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -231,12 +232,22 @@ final class CombinedWorld {
     if (profile.has(Feature.QUEUES)) {
       redriveDeadRecords();
     }
-    run.await(
-        "the processors finish",
-        () -> !model.records.hasOpenTransaction() && model.results.isFinished());
+    awaitProcessors();
     model.writes.check();
     model.results.check();
     profile.partitions().forEach(new Reader(run, site, model.records)::readAll);
+  }
+
+  /** A fetch ends with its segment, so with tiny segments a backlog can outlast any fixed limit. */
+  private void awaitProcessors() {
+    BooleanSupplier isFinished =
+        () -> !model.records.hasOpenTransaction() && model.results.isFinished();
+    while (!isFinished.getAsBoolean()) {
+      long before = model.results.processedOffsets();
+      run.await(
+          "the processors finish",
+          () -> isFinished.getAsBoolean() || model.results.processedOffsets() > before);
+    }
   }
 
   private void redriveDeadRecords() {

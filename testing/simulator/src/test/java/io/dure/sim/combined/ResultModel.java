@@ -36,6 +36,13 @@ final class ResultModel {
     }
   }
 
+  /** Returns the sum of the offsets that the processors have committed. */
+  long processedOffsets() {
+    return profile.partitionsOf(Profile.JOBS).stream()
+        .mapToLong(it -> offsets.confirmed(Processor.GROUP, it))
+        .sum();
+  }
+
   boolean isFinished() {
     return profile.partitionsOf(Profile.JOBS).stream()
         .allMatch(it -> offsets.confirmed(Processor.GROUP, it) == records.log(it).end());
