@@ -1,11 +1,15 @@
 package io.dure.mirror.copy;
 
+import io.dure.log.format.BatchFormat;
 import io.dure.mirror.core.Fetched;
+import io.dure.mirror.core.SourceBatches;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.model.CopyStop;
 import io.dure.wire.WireError;
 import io.dure.wire.WireRecords;
+import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -57,17 +61,47 @@ record FetchOutcomes(
       route.onOutOfRange(offset);
       return false;
     }
+    ByteBuffer batches = WireRecords.bytes(data);
+    if (!limitToKnownEpochs(route, batches)) {
+      return false;
+    }
     route.confirm(offset, data.highWatermark(), contact);
     copier.onFetched(
         new Fetched(
-            WireRecords.bytes(data),
+            batches,
             data.logStartOffset(),
             data.highWatermark(),
-            route.leaderEpoch(),
             contact.sentWallMs(),
             receivedWallMs),
         memory);
     return true;
+  }
+
+  /**
+   * Cuts the response before the first batch of a later epoch than that of the source's leader, and
+   * fails the partition if nothing remains to be copied. The checksum does not cover the epoch, so
+   * it may be corrupt. The metadata may also be stale, because a former leader of Dure serves the
+   * committed records of its successor.
+   */
+  private static boolean limitToKnownEpochs(Route route, ByteBuffer batches) {
+    OptionalInt later = SourceBatches.findLaterEpoch(batches, route.leaderEpoch());
+    if (later.isEmpty()) {
+      return true;
+    }
+    int at = later.getAsInt();
+    long comparedBytes =
+        route.copier.copy().isComparing() ? BatchFormat.sizeBytes(batches, batches.position()) : 0;
+    if (at > batches.position() + comparedBytes) {
+      batches.limit(at);
+      return true;
+    }
+    route.fail(
+        "The source reports leader epoch %d, but has sent a batch of leader epoch %d for offset %d. If this persists, the batch is corrupt. Repair the source's replica, or move its leadership."
+            .formatted(
+                route.leaderEpoch(),
+                BatchFormat.leaderEpoch(batches, at),
+                BatchFormat.baseOffset(batches, at)));
+    return false;
   }
 
   /** Returns whether the source still has the mirrored topic. Otherwise, fails the partition. */

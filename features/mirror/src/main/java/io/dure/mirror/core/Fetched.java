@@ -6,13 +6,7 @@ import java.nio.ByteBuffer;
  * The source's response for one partition.
  *
  * @param batches the last batch may be incomplete
- * @param leaderEpoch the epoch of the source's leader
  * @param sentWallMs the wall-clock time of the request
  */
 public record Fetched(
-    ByteBuffer batches,
-    long logStart,
-    long highWatermark,
-    int leaderEpoch,
-    long sentWallMs,
-    long receivedWallMs) {}
+    ByteBuffer batches, long logStart, long highWatermark, long sentWallMs, long receivedWallMs) {}

@@ -5,6 +5,7 @@ import io.dure.log.format.EmptyBatch;
 import io.dure.model.CopyStop;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Validates the batches that a source sends. A source sends what it has stored, unchecked. */
 public final class SourceBatches {
@@ -20,6 +21,21 @@ public final class SourceBatches {
   public static boolean isCut(ByteBuffer batches, int at) {
     int available = batches.limit() - at;
     return available < PREFIX_BYTES || BatchFormat.sizeBytes(batches, at) > available;
+  }
+
+  /**
+   * Returns the position of the first batch whose leader epoch is later than {@code epoch}. The
+   * search ends at a batch that is cut or whose header is invalid.
+   */
+  public static OptionalInt findLaterEpoch(ByteBuffer batches, int epoch) {
+    int at = batches.position();
+    while (!isCut(batches, at) && BatchFormat.flaw(batches, at, batches.limit() - at).isEmpty()) {
+      if (BatchFormat.leaderEpoch(batches, at) > epoch) {
+        return OptionalInt.of(at);
+      }
+      at += (int) BatchFormat.sizeBytes(batches, at);
+    }
+    return OptionalInt.empty();
   }
 
   /**
@@ -62,14 +78,11 @@ public final class SourceBatches {
     if (flaw.isPresent()) {
       return flaw;
     }
-    // The checksum covers neither the base offset nor the leader epoch.
+    // The checksum does not cover the base offset.
     long base = BatchFormat.baseOffset(batches, at);
     long end = BatchFormat.endOffset(batches, at);
     if (end <= next || (base > next && base >= fetched.highWatermark())) {
       return invalid(next, "its base offset is " + base);
-    }
-    if (BatchFormat.leaderEpoch(batches, at) > fetched.leaderEpoch()) {
-      return invalid(next, "its leader epoch is " + BatchFormat.leaderEpoch(batches, at));
     }
     return base < next && !EmptyBatch.is(batches, at)
         ? Optional.of(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
+import io.dure.mirror.core.Batches;
 import io.dure.model.CopyStop;
 import io.dure.model.CopyStop.Cause;
 import io.dure.model.MirrorFinding;
@@ -43,6 +44,27 @@ class CopiersTest {
     assertThat(stop.cause()).isEqualTo(cause);
     assertThat(stop.offset()).isEqualTo(offset);
     return stop;
+  }
+
+  /** A former leader of Dure serves the committed records of its successor. */
+  @Test
+  void batchOfALaterEpochIsCopiedOnceTheSourceReportsThatEpoch() {
+    var leader = node.link.metadata.topics().find("a").partitions().getFirst();
+    int later = leader.leaderEpoch() + 1;
+    a.write("k=3");
+    a.add(Batches.data(4, later, "k=4"));
+    node.settle();
+
+    assertThat(node.state("a").stop()).isEmpty();
+    assertThat(node.progress("a").end()).isEqualTo(4);
+    for (int i = 0; i < 100; i++) {
+      node.loop.advance(13);
+      assertThat(node.progress("a").problem().orElseThrow()).contains("leader epoch " + later);
+    }
+
+    leader.setLeaderEpoch(later);
+    node.settle();
+    assertInSync("a");
   }
 
   @Test

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PartitionCopyTest {
   private static final long RETENTION_MS = 1_000;
@@ -56,7 +56,7 @@ class PartitionCopyTest {
     if (copy.fetchOffset().isEmpty()) {
       copy.beginAt(logStart);
     }
-    copy.onFetched(new Fetched(join(batches), logStart, highWatermark, 50, wallMs, wallMs));
+    copy.onFetched(new Fetched(join(batches), logStart, highWatermark, wallMs, wallMs));
     run(() -> copy.next(COMPACTED));
   }
 
@@ -79,7 +79,7 @@ class PartitionCopyTest {
   void contiguousBatchesAreAppendedUnchangedWithoutTheCutOne() {
     ByteBuffer whole = join(data(0, 4, "a=1", "b=1"), data(2, 4, "a=2"));
     copy.beginAt(0);
-    copy.onFetched(new Fetched(join(whole, data(3, 4, "c=1").limit(30)), 0, 4, 4, wallMs, wallMs));
+    copy.onFetched(new Fetched(join(whole, data(3, 4, "c=1").limit(30)), 0, 4, wallMs, wallMs));
     CopyStep step = copy.next(COMPACTED);
     while (step instanceof CopyStep.Save(MirroredPartition state)) {
       copy.onState(state);
@@ -210,9 +210,9 @@ class PartitionCopyTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1000, 0", "-5, 0", "0, 0", "1, 51"})
-  void implausibleOffsetOrEpochStopsThePartition(long base, int epoch) {
-    fetch(0, 2, data(0, 0, "a=1"), data(base, epoch, "b=1"));
+  @ValueSource(longs = {1000, -5, 0})
+  void implausibleOffsetStopsThePartition(long base) {
+    fetch(0, 2, data(0, 0, "a=1"), data(base, 0, "b=1"));
 
     assertStopped(Cause.INVALID_BATCH, 1);
   }
