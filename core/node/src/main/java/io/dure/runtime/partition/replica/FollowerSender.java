@@ -13,8 +13,10 @@ import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.ReplicationThrottle;
 import io.dure.runtime.peer.PeerMessage;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -45,6 +47,7 @@ final class FollowerSender {
   private final LoopContext context;
   private final ReplicaServices services;
   private final LongConsumer onDamage;
+  private final Consumer<DiskException> onDiskFailure;
   private final Runnable retry;
   private final GroupCommitLog groupCommitLog;
   private final PreparedCopies preparedCopies;
@@ -58,11 +61,13 @@ final class FollowerSender {
       ReplicaServices services,
       GroupCommitLog groupCommitLog,
       LongConsumer onDamage,
+      Consumer<DiskException> onDiskFailure,
       Runnable retry) {
     this.id = id;
     this.context = context;
     this.services = services;
     this.onDamage = onDamage;
+    this.onDiskFailure = onDiskFailure;
     this.retry = retry;
     this.groupCommitLog = groupCommitLog;
     this.preparedCopies = new PreparedCopies(id, groupCommitLog.log(), services);
@@ -164,13 +169,32 @@ final class FollowerSender {
    * cannot be sent now, the replica core resends it.
    */
   void sendReset(NodeId to, ReplicaMessage.ResetLog resetLog) {
-    if (resetLog.start() == startOffset() && context.sender().hasRoom(to, maxQueuedBytes())) {
-      groupCommitLog
-          .loads()
-          .attempt(true, groupCommitLog.log()::producersAtStart)
-          .ifPresent(producers ->
-              message(
-                  to, new ReplicaMessage.ResetLog(resetLog.epoch(), resetLog.start(), producers)));
+    if (resetLog.start() != startOffset() || !context.sender().hasRoom(to, maxQueuedBytes())) {
+      return;
+    }
+    DeviceLoads loads = groupCommitLog.loads();
+    Optional<ByteBuffer> producers = loads.attempt(true, groupCommitLog.log()::producersAtStart);
+    if (producers.isPresent()) {
+      message(to, new ReplicaMessage.ResetLog(resetLog.epoch(), resetLog.start(), producers.get()));
+    } else {
+      // By the core's next attempt, the start offset may have moved and need another load.
+      loads.afterLoad(new DeferredReset(this, to, resetLog));
+    }
+  }
+
+  /** Equal resets that wait for the same load are sent once. */
+  private record DeferredReset(FollowerSender sender, NodeId to, ReplicaMessage.ResetLog resetLog)
+      implements Runnable {
+    @Override
+    public void run() {
+      if (sender.groupCommitLog.isClosing()) {
+        return;
+      }
+      try {
+        sender.sendReset(to, resetLog);
+      } catch (DiskException e) {
+        sender.onDiskFailure.accept(e);
+      }
     }
   }
 

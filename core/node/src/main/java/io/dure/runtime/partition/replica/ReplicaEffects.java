@@ -1,6 +1,7 @@
 package io.dure.runtime.partition.replica;
 
 import io.dure.base.Assurance;
+import io.dure.base.DiskException;
 import io.dure.base.PartitionId;
 import io.dure.durability.DurabilityEvent;
 import io.dure.log.format.TxnMarker;
@@ -34,6 +35,9 @@ final class ReplicaEffects {
 
     /** Called when the records that a follower needs from this offset on are corrupt. */
     void onUnreadable(long offset);
+
+    /** Called when the log has failed outside the handling of an event. */
+    void onDiskFailure(DiskException cause);
 
     void report(Notice notice);
   }
@@ -84,7 +88,13 @@ final class ReplicaEffects {
     this.next = next;
     this.followers =
         new FollowerSender(
-            id, context, parts.services(), groupCommitLog, host::onUnreadable, this::tick);
+            id,
+            context,
+            parts.services(),
+            groupCommitLog,
+            host::onUnreadable,
+            host::onDiskFailure,
+            this::tick);
   }
 
   /** Records a fence request, whose sender receives the next fence response. */

@@ -377,6 +377,11 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     }
 
     @Override
+    public void onDiskFailure(DiskException cause) {
+      writeFailed(cause);
+    }
+
+    @Override
     public void report(ReplicaEffects.Notice notice) {
       switch (notice) {
         case ReplicaEffects.Leads _ -> owner.onLeads(ReplicaHost.this);
