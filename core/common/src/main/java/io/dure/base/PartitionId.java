@@ -9,6 +9,11 @@ public record PartitionId(TopicId topic, int index) {
   public static final PartitionId METADATA = new PartitionId(TopicId.METADATA, 0);
 
   @Override
+  public int hashCode() {
+    return PartitionHash.of(topic, index);
+  }
+
+  @Override
   public String toString() {
     return topic + "-" + index;
   }
