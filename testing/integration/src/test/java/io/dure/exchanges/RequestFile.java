@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dure.it.fixture.ClusterFork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,8 +119,7 @@ record RequestFile(List<Step> steps, List<String> settings) {
   String[] dureSettings() {
     Users users = users();
     var all = new ArrayList<>(AS_KAFKA);
-    // The records have an old timestamp, and the first retention check comes at a random time.
-    all.add("log.retention.check.interval.ms=" + Integer.MAX_VALUE);
+    all.add(ClusterFork.NO_RETENTION_CHECKS);
     if (!users.equals(Users.NONE)) {
       all.add("listeners=" + users.protocol() + "://127.0.0.1:{port}");
       all.addAll(users.settings());

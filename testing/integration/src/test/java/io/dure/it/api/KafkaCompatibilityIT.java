@@ -25,11 +25,12 @@ class KafkaCompatibilityIT {
 
   @BeforeAll
   static void startBroker(@TempDir Path directory) {
-    // Use Kafka's limits for the group settings.
     cluster =
         ClusterFork.start(
             1,
             directory,
+            ClusterFork.NO_RETENTION_CHECKS,
+            // Use Kafka's limits for the group settings.
             "group.consumer.min.heartbeat.interval.ms=5000",
             "group.consumer.min.session.timeout.ms=45000",
             "group.consumer.max.session.timeout.ms=60000",

@@ -73,7 +73,7 @@ class ThreeBrokersIT {
 
   @BeforeAll
   void startThreeBrokers(@TempDir Path directory) {
-    cluster = ClusterFork.start(3, directory);
+    cluster = ClusterFork.start(3, directory, ClusterFork.NO_RETENTION_CHECKS);
     admin = adminFor(cluster.bootstrap());
   }
 

@@ -35,7 +35,7 @@ class MirrorCompactionIT {
       target.ok("config set broker 1 log.cleaner.backoff.ms=50");
       source.ok("config set broker 1 log.cleaner.backoff.ms=3600000");
       source.ok(
-          "topic create orders prices -p 1 -c cleanup.policy=compact -c segment.ms=1 -c min.cleanable.dirty.ratio=0");
+          "topic create orders prices -p 1 -c cleanup.policy=compact -c retention.ms=-1 -c segment.ms=1 -c min.cleanable.dirty.ratio=0");
       pair.mirror(0);
       source.ok("config set topic orders cleanup.policy=delete");
       for (int i = 0; i < 5; i++) {

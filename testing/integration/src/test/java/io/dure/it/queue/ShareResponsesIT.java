@@ -213,7 +213,7 @@ class ShareResponsesIT {
   void keyOrderSendsOnlyTheAcquiredRecords(String codec) throws Exception {
     try (var queue = new ShareQueue(cluster.bootstrap(), "key-" + codec)) {
       queue.configure("share.ordering=key", "share.isolation.level=read_committed");
-      queue.create();
+      queue.create("retention.ms=-1"); // the records have timestamps from 1970
       var random = new Random(1);
       List<String> values =
           Stream.generate(() -> new BigInteger(500, random).toString(32)).limit(8_000).toList();
