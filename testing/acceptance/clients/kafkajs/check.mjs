@@ -8,8 +8,19 @@ const { AclPermissionTypes, ResourcePatternTypes, PartitionAssigners, Partitione
 // Codecs are separate packages. The zstd codec does not compile with current Node.js versions.
 CompressionCodecs[CompressionTypes.Snappy] = installed('kafkajs', 'kafkajs-snappy');
 const lz4 = installed('kafkajs', 'lz4js');
+const xxh32 = installed('kafkajs', 'lz4js/xxh32');
+
+/** lz4js declares linked blocks, which Kafka and Dure reject. A batch below 4 MiB has only one block. */
+function withIndependentBlocks(frame) {
+  const flags = 4;
+  const descriptorBytes = 2;
+  frame[flags] |= 0x20;
+  frame[flags + descriptorBytes] = xxh32.hash(0, frame, flags, descriptorBytes) >> 8;
+  return frame;
+}
+
 CompressionCodecs[CompressionTypes.LZ4] = () => ({
-  compress: async (encoder) => Buffer.from(lz4.compress(encoder.buffer)),
+  compress: async (encoder) => withIndependentBlocks(Buffer.from(lz4.compress(encoder.buffer))),
   decompress: async (buffer) => Buffer.from(lz4.decompress(buffer)),
 });
 
