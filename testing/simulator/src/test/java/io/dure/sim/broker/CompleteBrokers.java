@@ -98,7 +98,7 @@ public final class CompleteBrokers {
   private final Map<NodeId, Broker> brokers = new TreeMap<>();
   private final Map<PartitionId, Leadership> newest = new HashMap<>();
   long throttledResponses;
-  private boolean keepsEpochs;
+  private boolean avoidsStaleMetadata;
   private FaultyStore store;
   private Supplier<ScratchFiles> scratch = MemoryScratch::new;
   private MirrorTiming mirrorTiming = MirrorTiming.DEFAULTS;
@@ -116,9 +116,13 @@ public final class CompleteBrokers {
             new MemoryBuckets(), scheduler, rng.split(), new Trace(scheduler, Trace.DISCARD));
   }
 
-  /** Makes clients ignore a leader whose epoch is older than one that they know, as Kafka's do. */
-  public void keepLeaderEpochs() {
-    keepsEpochs = true;
+  /**
+   * Makes clients avoid stale metadata as Kafka's do. They ignore a leader whose epoch is older
+   * than one that they know. They also prefer a broker to which they are connected, and a withdrawn
+   * broker closes its connections.
+   */
+  public void avoidStaleMetadata() {
+    avoidsStaleMetadata = true;
   }
 
   /** Sets the store to which {@code backup.url} refers. */
@@ -225,7 +229,11 @@ public final class CompleteBrokers {
   }
 
   public Optional<Broker> any() {
-    List<Broker> running = alive().stream().filter(it -> !it.sim().isFrozen()).toList();
+    List<Broker> running =
+        alive().stream()
+            .filter(it -> !it.sim().isFrozen())
+            .filter(it -> !(avoidsStaleMetadata && it.sim().isWithdrawn()))
+            .toList();
     return running.isEmpty() ? Optional.empty() : Optional.of(rng.pick(running));
   }
 
@@ -233,7 +241,7 @@ public final class CompleteBrokers {
   public Optional<Broker> leaderOf(PartitionId partition) {
     return any()
         .flatMap(asked -> asked.view().leaderForClients(partition))
-        .map(reported -> keepsEpochs ? newest.merge(partition, reported, NEWER) : reported)
+        .map(reported -> avoidsStaleMetadata ? newest.merge(partition, reported, NEWER) : reported)
         .map(leadership -> brokers.get(leadership.leader()))
         .filter(it -> !it.sim().isDead());
   }

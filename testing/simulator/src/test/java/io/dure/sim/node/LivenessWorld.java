@@ -68,7 +68,7 @@ final class LivenessWorld implements FaultyCluster.Listener {
             new SimScheduler(), seed, sink, Map.of(), OptionalInt.empty(), _ -> NodeFaults.NONE);
     rng = new SimRng(seed ^ 0x11FE5L);
     brokers = new CompleteBrokers(world.scheduler(), rng.split());
-    brokers.keepLeaderEpochs();
+    brokers.avoidStaleMetadata();
     liveness = new Liveness(world, brokers);
     replicas = rng.below(5) == 0 ? 2 : 3;
   }
