@@ -31,8 +31,9 @@ import java.util.stream.Stream;
 
 /**
  * Recovers a log from its directory after a clean or unclean shutdown. Data below the recovery
- * point is not read. Every batch past it is read and verified. The log ends at the first batch that
- * is torn, corrupt or out of sequence, and the remaining data is durably removed before any append.
+ * point is not verified. Every batch past it is read and verified. The log ends at the first batch
+ * that is torn, corrupt or out of sequence, and the remaining data is durably removed before any
+ * append.
  *
  * <p>If a power loss cannot explain the state of the log, or data below the recovery point is
  * missing, the log is damaged: it is marked as incomplete and the unreadable data is quarantined.
@@ -318,9 +319,7 @@ public final class LogRecovery {
       Segment segment = last ? Segment.at(files, recoveryPoint) : Segment.closed(files, extent);
       segments.add(segment);
     }
-    if (segments.getLast().mayHaveAborted()) {
-      segments.getLast().aborted().file().checkAppendable();
-    }
+    segments.getLast().checkAppendable();
     Optional<DiskException> unindexed =
         segments.getLast().indexes().recover(recoveryPoint, settings);
     if (unindexed.isPresent() && hasMoreData(segments.getLast())) {

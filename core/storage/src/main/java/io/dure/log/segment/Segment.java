@@ -214,6 +214,19 @@ public final class Segment {
     file = Optional.empty();
   }
 
+  /**
+   * Reads the last byte of the batches and of the aborted transactions. An append to a block that
+   * the device cannot read would fail.
+   */
+  public void checkAppendable() {
+    if (sizeBytes > 0) {
+      file().read(sizeBytes - 1, ByteBuffer.allocate(1));
+    }
+    if (mayHaveAborted()) {
+      aborted().file().checkAppendable();
+    }
+  }
+
   /** Writes batches at the end and indexes them; {@code bytes} keeps its position. */
   public void append(ByteBuffer bytes, LogSettings settings) {
     used = true;

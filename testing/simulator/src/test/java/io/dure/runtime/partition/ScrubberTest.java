@@ -20,6 +20,7 @@ import io.dure.sim.SimCluster;
 import io.dure.sim.SimDisk;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -173,6 +174,53 @@ class ScrubberTest {
     cluster.runUntil("the segment is readable", FOUND_WITHIN_MS, () -> isReadable(leader));
     assertThat(client.values(leader, partition)).isEqualTo(values);
     assertThat(failures(leader)).isEmpty();
+  }
+
+  /** The next append writes a part of that sector, which requires reading the rest. */
+  @Test
+  void followerWithUnreadableLastSectorContinuesAndIsRepaired() {
+    PartitionId partition = partitionWithRecords(3);
+    NodeId leader = client.leader(partition).orElseThrow();
+    NodeId follower =
+        cluster.voters().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
+
+    restartWithUnreadableLastSector(follower, partition);
+    client.produceUntilCommitted(partition, "last");
+    cluster.runForMs(FOUND_WITHIN_MS);
+
+    assertThat(failures(follower)).isEmpty();
+    assertThat(cluster.disk(follower).contents(SEGMENT))
+        .asString(StandardCharsets.ISO_8859_1)
+        .containsSubsequence("first", "second", "last");
+  }
+
+  @Test
+  void singleReplicaWithUnreadableLastSectorAcceptsRecords() {
+    PartitionId partition = partitionWithRecords(1);
+    NodeId leader = client.leader(partition).orElseThrow();
+
+    long end = restartWithUnreadableLastSector(leader, partition);
+    client.produceUntilCommitted(partition, "last");
+
+    assertThat(client.read(leader, partition, end)).isInstanceOf(ReadOutcome.Found.class);
+  }
+
+  /** Returns the log end offset. A clean shutdown leaves no part of the segment to recover. */
+  private long restartWithUnreadableLastSector(NodeId node, PartitionId partition) {
+    cluster.runForMs(1_000);
+    long end =
+        cluster
+            .node(node)
+            .replicasByLoop()
+            .getFirst()
+            .host(partition)
+            .orElseThrow()
+            .log()
+            .endOffset();
+    cluster.stop(node);
+    cluster.disk(node).failReads(SEGMENT, cluster.disk(node).contents(SEGMENT).length - 1, 1);
+    cluster.start(node);
+    return end;
   }
 
   private boolean isReadable(NodeId node) {
