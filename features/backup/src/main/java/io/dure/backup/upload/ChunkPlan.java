@@ -13,6 +13,7 @@ import io.dure.log.format.EpochHistory;
 import io.dure.log.segment.AbortedTxn;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.model.BackupFloor;
+import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
 import io.dure.runtime.partition.api.BackupLog;
 import java.util.List;
@@ -24,6 +25,8 @@ import java.util.Optional;
  *
  * @param before the state of the series, whose history already extends to the latest end of the
  *     chunk
+ * @param earlierEnd see {@link Tip#earlierEnd}
+ * @param isCompacted whether compaction may have removed records, also under an earlier policy
  */
 record ChunkPlan(
     PartitionId partition,
@@ -33,7 +36,9 @@ record ChunkPlan(
     long from,
     List<LogView.Extent> extents,
     long lastStable,
-    List<AbortedTxn> aborted) {
+    List<AbortedTxn> aborted,
+    long earlierEnd,
+    boolean isCompacted) {
   /**
    * A chunk ends after this many abort markers, because their transactions are held in the heap.
    */
@@ -127,7 +132,9 @@ record ChunkPlan(
             from,
             extents,
             log.lastStable(),
-            aborted));
+            aborted,
+            tip.map(Tip::earlierEnd).orElse(0L),
+            log.isCompacted() || view.hasCompactedOffsets()));
   }
 
   private static SeriesRules.Tip readingsOf(Tip tip) {
@@ -141,9 +148,17 @@ record ChunkPlan(
     return extents.stream().mapToLong(it -> it.limit() - it.position()).sum();
   }
 
-  /** Verifies and stores the chunk. Blocks. */
-  Tip write(Bucket bucket, int chunkBytes, long wallMs) {
+  /**
+   * Verifies and stores the chunk. Blocks.
+   *
+   * @return empty if the series cannot continue, in which case nothing is stored
+   */
+  Optional<Tip> write(Bucket bucket, int chunkBytes, long wallMs) {
     var scan = new ChunkScan(extents, from, before.history(), chunkBytes);
+    // A point could read this chunk instead of a missing one, and lack the value that a key had.
+    if (isCompacted && from < earlierEnd && scan.records() < scan.end() - from) {
+      return Optional.empty();
+    }
     var state =
         new SeriesState(
             before.history().truncateTo(scan.end()).startAt(logStart),
@@ -152,7 +167,7 @@ record ChunkPlan(
             before.records().map(it -> it + scan.records()));
     List<AbortedTxn> inChunk =
         aborted.stream().filter(it -> it.firstOffset() < scan.end()).toList();
-    return new Tip(
-        scan.upload(bucket, partition, series, state, lastStable, inChunk, wallMs), state);
+    Chunk chunk = scan.upload(bucket, partition, series, state, lastStable, inChunk, wallMs);
+    return Optional.of(new Tip(chunk, state, earlierEnd));
   }
 }

@@ -210,11 +210,11 @@ final class PartitionUpload {
     return services
         .work(Lane.UPLOAD, () -> writeOrRepair(plan, bucket))
         .accept(tip -> {
-          uploaded = Optional.of(new UploadedEnd(known.leaderEpoch(), highest, Optional.of(tip)));
+          uploaded = Optional.of(new UploadedEnd(known.leaderEpoch(), highest, tip));
           usesIndex = true;
-          if (services.isTiered(id)) {
+          if (tip.isPresent() && services.isTiered(id)) {
             tieredRate.setRate(services.dynamic(BackupKeys.COPY_RATE));
-            tieredRate.take(tip.chunk().sizeBytes(), services.nowMs());
+            tieredRate.take(tip.get().chunk().sizeBytes(), services.nowMs());
           }
         })
         .then(_ -> awaitRate());
@@ -230,7 +230,7 @@ final class PartitionUpload {
   }
 
   /** Runs on another thread. The cause of a corrupt batch may also be an incorrect index entry. */
-  private UploadedEnd.Tip writeOrRepair(ChunkPlan plan, Bucket bucket) {
+  private Optional<UploadedEnd.Tip> writeOrRepair(ChunkPlan plan, Bucket bucket) {
     try {
       return plan.write(bucket, services.settings().chunkBytes(), services.wallMs());
     } catch (DiskException e) {

@@ -20,13 +20,19 @@ import java.util.stream.Stream;
  * @param tip empty if no series can be continued
  */
 record UploadedEnd(int leaderEpoch, ChunkSeries highest, Optional<Tip> tip) {
-  record Tip(Chunk chunk, ChunkFooter.SeriesState state) {}
+  /**
+   * The last known chunk of a series.
+   *
+   * @param earlierEnd the offset up to which an earlier leader may have continued the series with
+   *     chunks that were missing from the listing; 0 if this leader has begun the series
+   */
+  record Tip(Chunk chunk, ChunkFooter.SeriesState state, long earlierEnd) {}
 
   /**
    * Finds the last chunk of the newest series, unless it ends at or before {@code logStart}. A long
    * series is bisected.
    *
-   * @param logEnd only guides the search
+   * @param logEnd the high watermark, which also guides the search
    */
   static UploadedEnd find(
       BucketReader bucket, PartitionId id, int leaderEpoch, long logStart, long logEnd) {
@@ -36,7 +42,8 @@ record UploadedEnd(int leaderEpoch, ChunkSeries highest, Optional<Tip> tip) {
       return new UploadedEnd(leaderEpoch, ChunkSeries.NONE, Optional.empty());
     }
     Optional<Chunk> last = lastIn(bucket, id, newest.get(), logStart, logEnd);
-    return new UploadedEnd(leaderEpoch, newest.get(), last.flatMap(it -> tipAt(bucket, id, it)));
+    return new UploadedEnd(
+        leaderEpoch, newest.get(), last.flatMap(it -> tipAt(bucket, id, it, logEnd)));
   }
 
   private static Optional<Chunk> lastIn(
@@ -70,9 +77,10 @@ record UploadedEnd(int leaderEpoch, ChunkSeries highest, Optional<Tip> tip) {
     return page.stream().flatMap(it -> Keys.chunk(it.key()).stream()).map(Keys.ChunkKey::chunk);
   }
 
-  private static Optional<Tip> tipAt(BucketReader bucket, PartitionId id, Chunk chunk) {
+  private static Optional<Tip> tipAt(
+      BucketReader bucket, PartitionId id, Chunk chunk, long logEnd) {
     try {
-      return Optional.of(new Tip(chunk, ChunkFooter.read(bucket, id, chunk).series()));
+      return Optional.of(new Tip(chunk, ChunkFooter.read(bucket, id, chunk).series(), logEnd));
     } catch (BackupException e) {
       if (e.isDamage()) {
         return Optional.empty();

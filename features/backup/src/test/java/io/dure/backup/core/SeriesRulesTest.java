@@ -77,6 +77,13 @@ class SeriesRulesTest {
   }
 
   @Test
+  void seriesOfAnotherLeaderThatEndsBelowThePurgedEndEnds() {
+    purgedEndOfSeries = 15;
+    purgedEnd = 15;
+    assertThat(decide()).isEqualTo(NEXT);
+  }
+
+  @Test
   void seriesThatHasOutgrownItsLogEnds() {
     maxBytes = 999;
     assertThat(decide()).isEqualTo(NEXT);

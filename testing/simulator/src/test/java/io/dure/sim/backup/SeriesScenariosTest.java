@@ -153,6 +153,59 @@ class SeriesScenariosTest {
     assertThat(last.series().epoch()).isPositive();
   }
 
+  /** A point must not read a chunk of the next leader that lacks the point's value of a key. */
+  @Test
+  void nextLeaderDoesNotReplaceMissingChunksWithCompactedOnes() {
+    ScriptedCluster site = ScriptedCluster.of(1);
+    NodeId node = site.node(0);
+    site.create("t", BackupProfile.compacted(), node);
+    site.configure("t", "delete.retention.ms", "3600000");
+    site.configure("t", "min.cleanable.dirty.ratio", "0");
+    site.produce("t", "large=" + "x".repeat(10_000));
+    site.point();
+    Set<String> kept = Set.copyOf(site.store.contents().urlsIn(site.url()));
+    // One chunk of the next leader covers these two, so a reader prefers it.
+    for (String record : List.of("k=old", "fills=" + "x".repeat(10_000))) {
+      site.produce("t", record);
+      site.point();
+    }
+    site.produce("t", "last=1");
+    StoredPoint point = site.point();
+    site.produce("t", "k=new", "rolls=" + "x".repeat(100));
+    site.cluster.stop(node); // writes a recovery point, below which the log is compacted
+    site.cluster.start(node);
+    site.point();
+    site.cluster.runForMs(300);
+    site.produce("t", "pending=1"); // is uploaded before the sweep notices the missing chunks
+
+    List<String> missing =
+        site.store.contents().urlsIn(site.url()).stream()
+            .filter(it -> it.contains(Keys.LOGS) && !kept.contains(it))
+            .toList();
+    site.store.contents().hide(missing);
+    site.cluster.kill(node);
+    site.cluster.start(node);
+    StoredPoint next = site.point();
+    site.store.contents().reveal();
+
+    assertThat(point.records("t", 0).state(Long.MAX_VALUE).get("k")).isEqualTo("old");
+    assertThat(next.records("t", 0).state(Long.MAX_VALUE).get("k")).isEqualTo("new");
+  }
+
+  @Test
+  void nextLeaderContinuesASeriesThatCompactionHasNotPassed() {
+    ScriptedCluster site = ScriptedCluster.of(1);
+    NodeId node = site.node(0);
+    site.create("t", BackupProfile.compacted(), node);
+    site.produce("t", "a=1");
+    Chunk first = site.point().range("t", 0).last().orElseThrow();
+    site.produce("t", "b=1", "c=1");
+    site.cluster.kill(node);
+    site.cluster.start(node);
+
+    assertThat(site.point().range("t", 0).last().orElseThrow().series()).isEqualTo(first.series());
+  }
+
   @Test
   void fullPointReplacesMissingChunks() {
     ScriptedCluster site = withRecords("k=1");
