@@ -262,11 +262,13 @@ final class PointRules {
   void awaitCleanup(StoredPoint first) {
     Function<PartitionId, BackupFloor> floors = first.point().needs()::floorOf;
     BucketReader bucket = site.store.contents().open(site.url());
+    // Each point adds a claim, so the store may have a single one only for a moment.
+    long newestClaim = Keys.requireClaim(bucket).sequence();
     site.await(
         "the earlier points and claims are deleted",
         () ->
             Keys.points(bucket).getFirst() >= first.point().timeMs()
-                && bucket.listAll(Keys.CLAIMS).size() == 1);
+                && oldestClaim(bucket) > newestClaim);
     site.await(
         "the chunks of expired points and purged topics are deleted",
         () ->
@@ -279,6 +281,10 @@ final class PointRules {
                                 .apply(it.partition())
                                 .admits(it.chunk().series(), it.chunk().end() - 1)));
     site.await("no pin or memory is left", () -> isReleased(site.brokers));
+  }
+
+  private static long oldestClaim(BucketReader bucket) {
+    return Keys.claim(bucket.listAll(Keys.CLAIMS).getLast().key()).orElseThrow().sequence();
   }
 
   static boolean isReleased(CompleteBrokers brokers) {
