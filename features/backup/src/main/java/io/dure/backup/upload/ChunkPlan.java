@@ -25,6 +25,8 @@ import java.util.Optional;
  *
  * @param before the state of the series, whose history already extends to the latest end of the
  *     chunk
+ * @param localStart the start of the log, which may have passed that of a pinned view. {@code
+ *     aborted} lacks the transactions that have ended below it
  * @param earlierEnd see {@link Tip#earlierEnd}
  * @param isCompacted whether compaction may have removed records, also under an earlier policy
  */
@@ -37,6 +39,7 @@ record ChunkPlan(
     List<LogView.Extent> extents,
     long lastStable,
     List<AbortedTxn> aborted,
+    long localStart,
     long earlierEnd,
     boolean isCompacted) {
   /**
@@ -133,6 +136,7 @@ record ChunkPlan(
             extents,
             log.lastStable(),
             aborted,
+            localStart,
             tip.map(Tip::earlierEnd).orElse(0L),
             log.isCompacted() || view.hasCompactedOffsets()));
   }

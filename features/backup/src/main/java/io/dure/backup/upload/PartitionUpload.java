@@ -29,6 +29,9 @@ import java.util.function.Supplier;
 
 /** Uploads the chunks of one partition, one at a time. Confined to the home event loop. */
 final class PartitionUpload {
+  private static final long DELETION_POLL_MS = 10;
+  private static final long DELETION_TIMEOUT_MS = 3_000;
+
   private final BackupServices services;
   private final PartitionId id;
   private final RateLimit tieredRate;
@@ -144,7 +147,32 @@ final class PartitionUpload {
         .then(plan ->
             plan.isEmpty()
                 ? Async.of(known.tip().orElseThrow().chunk())
-                : write(plan.get()).then(_ -> continuePinned(view, end, floor, false)));
+                : awaitDeletion(plan.get(), services.nowMs() + DELETION_TIMEOUT_MS)
+                    .then(_ -> write(plan.get()))
+                    .then(_ -> continuePinned(view, end, floor, false)));
+  }
+
+  /**
+   * Waits until the records of a chunk that have left the log cannot return. Otherwise, the next
+   * leader could serve them from this chunk, whose footer lacks their aborted transactions.
+   */
+  private Async<Async.Unit> awaitDeletion(ChunkPlan plan, long deadlineMs) {
+    if (plan.from() >= plan.localStart()) {
+      return Async.DONE;
+    }
+    return services
+        .onLog(id, BackupLog::lowWatermark)
+        .then(lowWatermark -> {
+          if (lowWatermark >= plan.localStart()) {
+            return Async.DONE;
+          }
+          if (services.nowMs() >= deadlineMs) {
+            throw BackupException.retriable(
+                "The replicas of %s have not confirmed the deletion of its oldest records."
+                    .formatted(services.nameOf(id)));
+          }
+          return services.pause(DELETION_POLL_MS).then(_ -> awaitDeletion(plan, deadlineMs));
+        });
   }
 
   private <T> Async<T> exclusively(Async<T> step) {

@@ -20,6 +20,12 @@ public interface BackupLog {
 
   long lastStable();
 
+  /**
+   * Returns an offset below which the replicas have durably deleted the records, so that a failover
+   * cannot bring them back, or -1 if too few replicas are in sync.
+   */
+  long lowWatermark();
+
   /** Returns the size of the local segments. */
   long sizeBytes();
 

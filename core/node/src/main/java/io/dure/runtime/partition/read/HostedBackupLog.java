@@ -32,6 +32,11 @@ public record HostedBackupLog(ReplicaHost host) implements BackupLog {
   }
 
   @Override
+  public long lowWatermark() {
+    return host.start().lowWatermark();
+  }
+
+  @Override
   public long sizeBytes() {
     return host.log().sizeBytes();
   }

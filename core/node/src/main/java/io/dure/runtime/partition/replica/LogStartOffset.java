@@ -235,7 +235,7 @@ public final class LogStartOffset {
    * Returns the smallest durable log start offset in the ISR, or -1 if the ISR is smaller than a
    * commit quorum.
    */
-  private long lowWatermark() {
+  public long lowWatermark() {
     if (host.inSync().stream().filter(partition.image().replicas()::contains).count()
         < partition.commitQuorum()) {
       return -1;
