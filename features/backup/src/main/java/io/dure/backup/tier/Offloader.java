@@ -30,6 +30,7 @@ import io.dure.metadata.backup.CopiedTopics;
 import io.dure.metadata.backup.MeasuredSize;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.backup.RemoteRange.Span;
+import io.dure.model.BackupFloor;
 import io.dure.model.Chunk;
 import io.dure.model.PartitionBackup;
 import io.dure.runtime.loop.Async;
@@ -67,7 +68,8 @@ public final class Offloader {
       int epoch,
       RangeRules.Readings readings,
       long localBytes,
-      Retention retention) {}
+      Retention retention,
+      boolean wasCompacted) {}
 
   private final BackupServices services;
   private final Downloads downloads;
@@ -78,6 +80,7 @@ public final class Offloader {
   private final RemoteExpiry expiry;
   private final RemoteSizes sizes;
   private final TimeIndexer indexer;
+  private final CompactedSeries compacted = new CompactedSeries();
 
   /** The partitions to which retention is being applied, in one step per round. */
   private final Set<PartitionId> expiring = new HashSet<>();
@@ -121,6 +124,11 @@ public final class Offloader {
     }
   }
 
+  /** Returns the floors of a cut, raised above the series in which no range may begin. */
+  public Map<PartitionId, BackupFloor> raise(Map<PartitionId, BackupFloor> floors) {
+    return compacted.raise(floors);
+  }
+
   /** Begins the ranges that are needed, with the chunks that a cut under this claim has used. */
   public Async<Unit> onUploaded(UUID claim, Map<PartitionId, PartitionBackup> partitions) {
     refresh();
@@ -139,7 +147,9 @@ public final class Offloader {
   }
 
   private Async<Unit> begin(State state, UUID claim, PartitionBackup uploaded) {
-    return RangeRules.begin(state.readings(), uploaded.last().orElseThrow())
+    Chunk last = uploaded.last().orElseThrow();
+    return RangeRules.begin(state.readings(), last)
+        .filter(_ -> !state.wasCompacted() || compacted.ensureReplaced(state.id(), last.series()))
         .map(it -> services.setRange(state.id(), state.epoch(), it, Optional.of(claim)))
         .orElse(Async.DONE);
   }
@@ -159,6 +169,7 @@ public final class Offloader {
       Set<PartitionId> kept = new HashSet<>(led);
       expiry.retainOnly(kept);
       sizes.retainOnly(kept);
+      compacted.retainOnly(kept);
       expiring.retainAll(kept);
     }
   }
@@ -188,7 +199,8 @@ public final class Offloader {
             view.history(log.epoch(), log.highWatermark()));
     Retention total =
         CopiedTopics.isReadOnly(now, id.topic()) ? Retention.FOREVER : log.retention();
-    return new State(id, log.epoch(), readings, view.wholeSegmentBytes(), total);
+    return new State(
+        id, log.epoch(), readings, view.wholeSegmentBytes(), total, view.hasCompactedOffsets());
   }
 
   /** A leader of release 0.2.0 would delete the remote records of a mirror's copy at the switch. */

@@ -164,7 +164,7 @@ public final class Uploader {
     if (request.floors().isPresent()) {
       Optional<UUID> token = claimOfCut;
       current
-          .upload(request.floors().get(), request.compared(), this::uploadOf)
+          .upload(offloader.raise(request.floors().get()), request.compared(), this::uploadOf)
           .then(all ->
               token.map(it -> offloader.onUploaded(it, all)).orElse(Async.DONE).map(_ -> all))
           .map(complete -> new Upload.Response(Optional.empty(), true, 0, 0, complete))

@@ -88,6 +88,7 @@ class TierScenariosTest extends TierScenario {
     site.await("the compaction", () -> values("t", 0).equals(List.of("0", "4", "5")));
     site.configure("t", "cleanup.policy", "delete");
     TIERED.forEach((key, value) -> site.configure("t", key, value));
+    site.point();
     offload(5);
 
     for (long offset = 1; offset <= 4; offset++) {
