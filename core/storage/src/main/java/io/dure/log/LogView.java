@@ -39,6 +39,9 @@ public final class LogView {
   /** In the order of their removal, so the first that has an offset is the original. */
   private final List<Removed> removed = new ArrayList<>(0);
 
+  /** The offset below which files may have been released. At most {@link #neededFrom}. */
+  private long keptFrom;
+
   private long neededFrom;
   private long neededEnd = Long.MAX_VALUE;
 
@@ -47,6 +50,7 @@ public final class LogView {
     this.start = logState.visibleStart();
     this.history = logState.history();
     this.purgedEnd = purgedEnd;
+    this.keptFrom = history.start();
     this.neededFrom = history.start();
   }
 
@@ -101,18 +105,21 @@ public final class LogView {
 
   /**
    * Returns the parts of files with the offsets from {@code from}, up to {@code end} or at least
-   * {@code maxBytes}. The view no longer keeps offsets outside this range.
+   * {@code maxBytes}. The view no longer keeps removed files outside this range, so a reader can
+   * return to an earlier offset only if the log has removed none.
    *
    * @param usesIndex whether the first part may start at an unverified index entry
    * @return empty if {@code from} is no longer kept
    */
   public List<Extent> extents(long from, long end, long maxBytes, boolean usesIndex) {
-    if (from < neededFrom) {
+    if (from < keptFrom) {
       return List.of();
     }
     neededFrom = from;
     neededEnd = end;
-    removed.removeIf(it -> !isNeeded(it.base(), it.end()));
+    if (removed.removeIf(it -> !isNeeded(it.base(), it.end()))) {
+      keptFrom = from;
+    }
     List<Extent> extents = new ArrayList<>();
     long bytes = 0;
     for (long next = from; next < end && bytes < maxBytes; ) {
@@ -158,6 +165,7 @@ public final class LogView {
 
   /** Called before the segments from {@code first} to {@code end} (exclusive) leave the log. */
   void onRemoving(int first, int end) {
+    keptFrom = neededFrom;
     for (int i = first; i < end; i++) {
       Segment segment = logState.segments.get(i);
       long segmentEnd = logState.endOf(i);

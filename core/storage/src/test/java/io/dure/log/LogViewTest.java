@@ -169,6 +169,26 @@ class LogViewTest {
   }
 
   @Test
+  void readerCanReturnToOffsetsThatTheLogStillHas() {
+    assertComplete(7);
+    assertComplete(0);
+
+    deleteBefore(RECORDS);
+
+    assertComplete(0);
+  }
+
+  @Test
+  void readerCannotReturnToOffsetsThatWereCompactedAfterItHadPassedThem() {
+    assertComplete(7);
+
+    compact();
+
+    assertThat(view.extents(0, RECORDS, 1, true)).isEmpty();
+    assertComplete(7);
+  }
+
+  @Test
   void newPinReleasesThePreviousOne() {
     deleteBefore(6);
     LogView next = log.view();

@@ -8,6 +8,7 @@ import io.dure.backup.store.BucketReader;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.config.BackupKeys;
 import io.dure.controller.api.Command;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.BackupClaim;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -190,6 +192,40 @@ class SeriesScenariosTest {
 
     assertThat(point.records("t", 0).state(Long.MAX_VALUE).get("k")).isEqualTo("old");
     assertThat(next.records("t", 0).state(Long.MAX_VALUE).get("k")).isEqualTo("new");
+  }
+
+  @Test
+  void nextLeaderReplacesTheSeriesOfManyCompactedPartitionsInOneAttempt() {
+    ScriptedCluster site = ScriptedCluster.of(1);
+    NodeId node = site.node(0);
+    site.restartWith(BackupKeys.RETENTION_MS, 1_000_000_000, List.of(node)); // no comparison is due
+    List<String> topics = IntStream.range(0, 20).mapToObj(it -> "t" + it).toList();
+    var settings = Map.of("cleanup.policy", "compact", "min.cleanable.dirty.ratio", "0");
+    for (String topic : topics) {
+      site.create(topic, settings, node);
+      site.produce(topic, "large=" + "x".repeat(1_000));
+    }
+    StoredPoint first = site.point();
+    topics.forEach(it -> site.produce(it, "k=old", "k=new", "last=1"));
+    site.cluster.runForMs(2_000); // the logs are compacted
+    site.cluster.stop(node);
+    List<BackupRequest.Upload> attempts = new ArrayList<>();
+    site.pause((_, request) -> {
+      if (request instanceof BackupRequest.Upload upload && upload.floors().isPresent()) {
+        attempts.add(upload);
+      }
+      return false;
+    });
+    site.cluster.start(node);
+
+    StoredPoint next = site.point();
+
+    assertThat(attempts).hasSize(1);
+    for (String topic : topics) {
+      assertThat(next.range(topic, 0).last().orElseThrow().series())
+          .isGreaterThan(first.range(topic, 0).last().orElseThrow().series());
+      assertThat(valuesIn(next, topic)).hasSize(3).endsWith("new", "1");
+    }
   }
 
   @Test
