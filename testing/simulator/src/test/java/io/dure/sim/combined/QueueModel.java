@@ -144,6 +144,14 @@ final class QueueModel {
             });
   }
 
+  /** Returns the total lag in a report, or the largest value if any part of it is unknown. */
+  static long lagOf(QueueReport report) {
+    List<Long> lags = report.partitions().stream().flatMap(it -> it.lag().stream()).toList();
+    return lags.isEmpty() || lags.size() < report.partitions().size()
+        ? Long.MAX_VALUE
+        : lags.stream().mapToLong(it -> it).sum();
+  }
+
   /** Checks a queue that is drained, and returns the records that must be dead. */
   List<RecordId> checkNoneForgotten() {
     List<RecordId> dead = new ArrayList<>();

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /** What all clusters and clients of one run share. */
 record Run(
@@ -90,7 +91,14 @@ record Run(
 
   /** Repeats a step until its result satisfies a condition. */
   <T> T poll(String what, Supplier<Async<T>> step, Predicate<T> condition) {
+    return poll(what, step, condition, _ -> Long.MAX_VALUE);
+  }
+
+  /** Like the other overload, but restarts the timeout whenever less work remains than ever. */
+  <T> T poll(
+      String what, Supplier<Async<T>> step, Predicate<T> condition, ToLongFunction<T> remaining) {
     long untilMs = scheduler.nowMs() + timeoutMs();
+    long least = Long.MAX_VALUE;
     while (true) {
       List<T> results = new ArrayList<>();
       List<String> failures = new ArrayList<>();
@@ -100,6 +108,11 @@ record Run(
       }
       if (!results.isEmpty() && condition.test(results.getFirst())) {
         return results.getFirst();
+      }
+      long left = results.isEmpty() ? least : remaining.applyAsLong(results.getFirst());
+      if (left < least) {
+        least = left;
+        untilMs = scheduler.nowMs() + timeoutMs();
       }
       Violation.require(
           scheduler.nowMs() < untilMs,

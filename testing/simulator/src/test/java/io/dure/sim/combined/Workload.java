@@ -89,7 +89,8 @@ final class Workload {
               site.brokers
                   .as(Users.QUEUE_OWNER)
                   .call(new AdminRequest.DescribeQueue(QueueProfile.GROUP)),
-          model.queue::isDrained);
+          model.queue::isDrained,
+          QueueModel::lagOf);
     }
   }
 
