@@ -58,6 +58,15 @@ public final class NodeProbe {
     return new Voters(quorum.voters(), ledEpoch, quorum.isSettled());
   }
 
+  /** Returns the epoch of a node's replica of a topic, or empty if it has none open. */
+  public static Optional<Integer> epoch(Node node, PartitionId partition) {
+    return node.replicasByLoop().stream()
+        .flatMap(loopReplicas -> loopReplicas.hosts().stream())
+        .filter(host -> host.id().equals(partition))
+        .map(host -> host.replica().epoch())
+        .findFirst();
+  }
+
   /** Receives a replica's log. */
   public interface LogVisitor {
     void visit(PartitionId partition, PartitionLog log, long highWatermark);

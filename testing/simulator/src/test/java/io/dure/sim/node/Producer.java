@@ -2,6 +2,7 @@ package io.dure.sim.node;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.runtime.partition.NodeProbe;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.sim.SimRng;
 import io.dure.sim.Violation;
@@ -185,14 +186,9 @@ final class Producer {
     }
   }
 
+  /** Returns the epoch of the replica, which follows that of its node's metadata with a delay. */
   private int epochAt(NodeIncarnation incarnation) {
-    return world
-        .cluster()
-        .sim(incarnation.node())
-        .node()
-        .leaderForClients(partition)
-        .map(it -> it.epoch())
-        .orElse(0);
+    return NodeProbe.epoch(world.cluster().sim(incarnation.node()).node(), partition).orElse(0);
   }
 
   /** Treats the outcome of all in-flight batches as unknown, so that they are resent. */
