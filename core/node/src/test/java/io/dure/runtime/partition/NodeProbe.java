@@ -13,6 +13,7 @@ import io.dure.runtime.storage.PartitionDirectories;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** Inspects a simulated node between two turns of its event loops. */
 public final class NodeProbe {
@@ -60,10 +61,18 @@ public final class NodeProbe {
 
   /** Returns the epoch of a node's replica of a topic, or empty if it has none open. */
   public static Optional<Integer> epoch(Node node, PartitionId partition) {
+    return host(node, partition).map(host -> host.replica().epoch());
+  }
+
+  /** Returns a view of an open replica's high watermark, which stays readable after it closes. */
+  public static LongSupplier highWatermark(Node node, PartitionId partition) {
+    return host(node, partition).orElseThrow().partition()::highWatermark;
+  }
+
+  private static Optional<ReplicaHost> host(Node node, PartitionId partition) {
     return node.replicasByLoop().stream()
         .flatMap(loopReplicas -> loopReplicas.hosts().stream())
         .filter(host -> host.id().equals(partition))
-        .map(host -> host.replica().epoch())
         .findFirst();
   }
 

@@ -6,6 +6,8 @@ import io.dure.base.DiskException;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.log.PartitionLog;
+import io.dure.runtime.partition.NodeProbe;
+import io.dure.sim.SimNode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
@@ -40,6 +43,9 @@ final class Ledger {
 
   /** Each node's uncommitted batches by offset. One turn can both commit and delete a batch. */
   private final Map<NodeId, NavigableMap<Long, RecordBatch>> tails = new HashMap<>();
+
+  /** For each process, the offset up to which the tail of its last turn is committed by now. */
+  private final Map<SimNode, LongSupplier> committedEnds = new HashMap<>();
 
   Ledger(Run run, String topic, PartitionId partition) {
     this.run = run;
@@ -69,18 +75,39 @@ final class Ledger {
   }
 
   /** Must be called after each turn of a node that has a replica. */
-  void observe(NodeId node, PartitionLog log, long highWatermark) {
-    if (log.endOffset() <= end()) {
+  void observe(SimNode sim, PartitionLog log, long highWatermark) {
+    long logEnd = log.endOffset();
+    if (logEnd <= end()) {
       return;
     }
-    NavigableMap<Long, RecordBatch> tail = tails.computeIfAbsent(node, _ -> new TreeMap<>());
+    NavigableMap<Long, RecordBatch> tail = tails.computeIfAbsent(sim.id(), _ -> new TreeMap<>());
     try {
-      Replica.read(log, Math.max(end(), log.history().start()), log.endOffset())
+      Replica.read(log, Math.max(end(), log.history().start()), logEnd)
           .forEach(it -> tail.put(it.baseOffset(), it));
     } catch (DiskException _) {
       return; // a later turn or another replica has the records
     }
-    while (end() < Math.min(highWatermark, log.endOffset())) {
+    commitUpTo(tail, Math.min(highWatermark, logEnd));
+
+    long generation = log.generation();
+    LongSupplier later = NodeProbe.highWatermark(sim.node(), partition);
+    committedEnds.put(
+        sim, () -> log.generation() == generation ? Math.min(later.getAsLong(), logEnd) : 0);
+  }
+
+  /**
+   * Must be called after each turn of a node, before {@link #observe}. One turn can both commit a
+   * batch and close the replica.
+   */
+  void observeTail(SimNode sim) {
+    LongSupplier committedEnd = committedEnds.remove(sim);
+    if (committedEnd != null) {
+      commitUpTo(tails.get(sim.id()), committedEnd.getAsLong());
+    }
+  }
+
+  private void commitUpTo(NavigableMap<Long, RecordBatch> tail, long offset) {
+    while (end() < offset) {
       commit(Objects.requireNonNull(tail.get(end()), "a committed batch was never observed"));
     }
     tail.headMap(end()).clear();

@@ -39,12 +39,13 @@ final class Topic {
             case TRANSACTIONAL_PRODUCERS -> new TransactionalProducer(run, sender, ids);
           });
     }
+    run.afterEachTurn(ledger::observeTail);
     run.afterEachTurn(sim ->
         NodeProbe.eachLog(
             sim.node(),
             (partition, log, highWatermark) -> {
               if (partition.equals(ledger.partition)) {
-                ledger.observe(sim.id(), log, highWatermark);
+                ledger.observe(sim, log, highWatermark);
                 retention.observe(sim, log);
               }
             }));
