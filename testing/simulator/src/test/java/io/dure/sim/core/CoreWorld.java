@@ -4,6 +4,7 @@ import io.dure.base.CheckFailed;
 import io.dure.base.NodeId;
 import io.dure.quorum.QuorumSettings;
 import io.dure.quorum.QuorumState;
+import io.dure.quorum.VoterSets;
 import io.dure.replication.ReplicaEffect;
 import io.dure.replication.ReplicaSettings;
 import io.dure.replication.ReplicaState;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /**
  * One run of nodes with their cores: a phase with faults, then a phase without. The invariants
@@ -60,6 +62,8 @@ final class CoreWorld {
   private final CommittedLog committed = new CommittedLog();
   private final List<Invariant<Fact>> invariants = Invariants.all(committed);
   private final List<SimNode> nodes = new ArrayList<>();
+  private final List<NodeId> founders;
+  private final List<VoterSets.Change> voterChanges = new ArrayList<>();
   private final Faults faults;
   private final Optional<ControllerModel> controller;
   private final FaultInjector faultInjector;
@@ -69,7 +73,6 @@ final class CoreWorld {
   private boolean faultsEnabled = true;
   private long values;
   private int epochs;
-  private long voterChanges;
 
   CoreWorld(Kind kind, long seed, Trace.Sink sink) {
     rng = new SimRng(seed * 2 + kind.ordinal());
@@ -85,6 +88,7 @@ final class CoreWorld {
       ids.add(new NodeId(i));
     }
     List<NodeId> voters = List.copyOf(ids.subList(0, replicas));
+    founders = voters;
     List<NodeId> copies = List.copyOf(ids.subList(replicas, replicas + learners));
     int majority = replicas / 2 + 1;
     int quorum = rng.chance(150) ? majority + rng.below(replicas - majority + 1) : majority;
@@ -114,8 +118,7 @@ final class CoreWorld {
                     id,
                     QuorumState.INITIAL,
                     (node, state, shapeKnown) ->
-                        new QuorumCore(
-                            node, state, shapeKnown, voters, ids, quorumSettings(), REPLICA));
+                        new QuorumCore(node, state, shapeKnown, ids, quorumSettings(), REPLICA));
           });
     }
   }
@@ -196,10 +199,24 @@ final class CoreWorld {
                     .filter(set -> set.contains(node.id()))
                     .allMatch(set -> set.commitQuorum() > 1))
         .orElseGet(() ->
-            nodes.stream()
-                .flatMap(each -> ((QuorumCore) each.core()).possibleVoters().stream())
+            possibleVoters()
                 .filter(voters -> voters.contains(node.id()))
                 .allMatch(voters -> voters.size() > 2));
+  }
+
+  /**
+   * Returns the voter sets that may still take effect on some node. A truncated change returns if a
+   * power loss undoes the truncation, or if a delayed message carries it. A change therefore counts
+   * until every disk has the committed record at its offset.
+   */
+  private Stream<List<NodeId>> possibleVoters() {
+    long settledEnd =
+        nodes.stream().mapToLong(node -> committedIn(node.log().durable())).min().orElseThrow();
+    return Stream.concat(
+        Stream.of(votersAt(settledEnd)),
+        voterChanges.stream()
+            .filter(change -> change.offset() >= settledEnd)
+            .map(VoterSets.Change::voters));
   }
 
   /**
@@ -237,13 +254,13 @@ final class CoreWorld {
   }
 
   /** Returns the voters according to the committed records below {@code end}. */
-  Optional<List<NodeId>> committedVoters(long end) {
-    return committed.voters(end);
+  List<NodeId> votersAt(long end) {
+    return committed.voters(end).orElse(founders);
   }
 
   /** Called when a leader has appended a voter change. */
-  void onVotersChanged(SimNode leader) {
-    voterChanges++;
+  void onVotersChanged(SimNode leader, VoterSets.Change change) {
+    voterChanges.add(change);
     faultInjector.onVotersChanged(leader);
   }
 
@@ -298,7 +315,7 @@ final class CoreWorld {
         scheduler.steps(),
         committed.end(),
         epochs,
-        controller.isPresent() ? controller.get().setChanges() : voterChanges,
+        controller.isPresent() ? controller.get().setChanges() : voterChanges.size(),
         network.messages(),
         scheduler.nowMs());
   }

@@ -22,19 +22,16 @@ import java.util.Set;
 /** A voter or a learner of the metadata quorum. */
 final class QuorumCore implements NodeCore {
   private final SimNode node;
-  private final List<NodeId> founders;
   private final Quorum quorum;
 
   QuorumCore(
       SimNode node,
       Object state,
       boolean shapeKnownDurable,
-      List<NodeId> founders,
       List<NodeId> brokers,
       QuorumSettings settings,
       ReplicaSettings replicaSettings) {
     this.node = node;
-    this.founders = founders;
     this.quorum =
         new Quorum(
             node.id(),
@@ -66,21 +63,6 @@ final class QuorumCore implements NodeCore {
   }
 
   /**
-   * Returns the voter sets that may apply later: the committed set, and those in records that may
-   * still be committed or truncated.
-   */
-  List<List<NodeId>> possibleVoters() {
-    var sets = new ArrayList<>(List.of(votersAt(Long.MAX_VALUE), quorum.voters()));
-    SimLog log = node.log();
-    for (long offset = node.world().committedIn(log); offset < log.end(); offset++) {
-      if (VoterValues.isVoterChange(log.valueAt(offset))) {
-        sets.add(VoterValues.voters(log.valueAt(offset)));
-      }
-    }
-    return sets;
-  }
-
-  /**
    * Returns true if a restart from the durable log would recover the voters that this process
    * knows.
    */
@@ -96,7 +78,7 @@ final class QuorumCore implements NodeCore {
   }
 
   private List<NodeId> votersAt(long end) {
-    return node.world().committedVoters(end).orElse(founders);
+    return node.world().votersAt(end);
   }
 
   /** Adds or removes voters, if this node leads and the core allows the change. */
@@ -112,8 +94,8 @@ final class QuorumCore implements NodeCore {
     }
   }
 
-  void votersAppended(long offset, long value) {
-    step(new QuorumEvent.VotersAppended(new VoterSets.Change(offset, VoterValues.voters(value))));
+  void votersAppended(VoterSets.Change change) {
+    step(new QuorumEvent.VotersAppended(change));
   }
 
   /** Starts a controlled shutdown, in which the node hands over its leadership to another voter. */

@@ -1,6 +1,7 @@
 package io.dure.sim.core;
 
 import io.dure.base.NodeId;
+import io.dure.quorum.VoterSets;
 import io.dure.replication.ReplicaEffect;
 import io.dure.replication.ReplicaEvent;
 import io.dure.replication.ReplicaMessage;
@@ -304,11 +305,12 @@ final class SimNode {
   void appendVoters(long value) {
     if (running && !frozen && core instanceof QuorumCore quorum) {
       trace(() -> "changes the voters to " + VoterValues.voters(value));
+      var change = new VoterSets.Change(log.end(), VoterValues.voters(value));
       write(core.replica().epoch(), value);
-      quorum.votersAppended(log.end() - 1, value);
+      quorum.votersAppended(change);
       local(new ReplicaEvent.Appended(log.end()));
       flushIfDirty();
-      world.onVotersChanged(this);
+      world.onVotersChanged(this, change);
     }
   }
 
