@@ -40,7 +40,6 @@ import io.dure.sim.SimRng;
 import io.dure.sim.SimScheduler;
 import io.dure.sim.Trace;
 import io.dure.sim.store.FaultyStore;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,8 +76,9 @@ public final class CompleteBrokers {
           SecurityKeys.SUPER_USERS.key(),
           "User:" + ADMINISTRATOR);
 
+  /** One epoch can have two reported leaders, because a node in a minority reports itself. */
   private static final BinaryOperator<Leadership> NEWER =
-      BinaryOperator.maxBy(Comparator.comparingInt(Leadership::epoch));
+      (known, reported) -> reported.epoch() >= known.epoch() ? reported : known;
 
   /** One process. */
   public record Broker(SimNode sim, Cluster view, BrokerAssembly assembly) {
