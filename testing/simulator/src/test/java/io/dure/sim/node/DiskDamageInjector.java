@@ -387,9 +387,10 @@ final class DiskDamageInjector {
             .allMatch(each -> condition.isMet(node, each.id(), each.votingSets()));
   }
 
+  /** An election that is in progress may make either of two replicas the sole voter. */
   private boolean canLose(NodeId node, PartitionId partition, List<VotingSet> sets) {
     return Switches.DAMAGE_AT_ANY_TIME
-        ? sets.stream().allMatch(set -> set.commitQuorum() > 1 || !set.contains(node))
+        ? sets.stream().allMatch(set -> set.voters().size() > 2 || !set.contains(node))
         : othersHaveCommitted(node, partition, sets);
   }
 
