@@ -19,7 +19,6 @@ final class CopiedTransactions {
   private static final int MAX_MARKERS = 1_000;
 
   private final Map<Long, OpenTransaction> byProducer = new HashMap<>();
-  private long markersEnd;
 
   CopiedTransactions(List<OpenTransaction> open) {
     open.forEach(it -> byProducer.put(it.producerId(), it));
@@ -30,7 +29,6 @@ final class CopiedTransactions {
     long producer = BatchFormat.producerId(batches, at);
     if (BatchFormat.isControl(batches, at)) {
       ControlBatch.marker(batches, at).ifPresent(_ -> byProducer.remove(producer));
-      markersEnd = BatchFormat.baseOffset(batches, at) + 1;
     } else if (producer != BatchFormat.NO_PRODUCER && BatchFormat.isTransactional(batches, at)) {
       byProducer.putIfAbsent(
           producer,
@@ -51,11 +49,6 @@ final class CopiedTransactions {
   /** Returns the offset at which the oldest transaction begins. */
   OptionalLong firstOffset() {
     return byProducer.values().stream().mapToLong(OpenTransaction::firstOffset).min();
-  }
-
-  /** Returns the offset after the last marker that was tracked. */
-  long markersEnd() {
-    return markersEnd;
   }
 
   int count() {
@@ -79,7 +72,6 @@ final class CopiedTransactions {
       BatchFormat.stamp(batch, batch.position(), run.end(), -1);
       run.add(batch, batch.position());
       byProducer.remove(open.producerId());
-      markersEnd = run.end();
     }
   }
 }

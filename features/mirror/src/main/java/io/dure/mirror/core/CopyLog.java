@@ -3,7 +3,9 @@ package io.dure.mirror.core;
 import io.dure.metadata.MirroredPartition;
 import io.dure.model.CopySeal;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** The offsets and open transactions of a leader's log, assuming that its appends succeed. */
 final class CopyLog {
@@ -14,10 +16,9 @@ final class CopyLog {
   private long end;
   private long lastStable;
 
-  /** The last stable offset once the log is committed up to {@link #stableOnceEnd}. */
-  private long nextStable;
+  /** For the end of each uncommitted append, the last stable offset once it is committed. */
+  private final NavigableMap<Long, Long> stableByEnd = new TreeMap<>();
 
-  private long stableOnceEnd;
   private Optional<LastBatch> last = Optional.empty();
 
   void reset(
@@ -29,28 +30,24 @@ final class CopyLog {
     start = logStart;
     end = logEnd;
     transactions = new CopiedTransactions(open);
-    lastStable = stableAtEnd();
-    nextStable = lastStable;
-    stableOnceEnd = end;
+    stableByEnd.clear();
+    recordStableAtEnd();
   }
 
   void onCommitted(long committedEnd) {
     committed = Math.max(committed, committedEnd);
-    if (committed >= stableOnceEnd) {
-      lastStable = nextStable;
-      nextStable = stableAtEnd();
-      stableOnceEnd = end;
+    while (!stableByEnd.isEmpty() && stableByEnd.firstKey() <= committed) {
+      lastStable = stableByEnd.pollFirstEntry().getValue();
     }
   }
 
   /** Returns the last stable offset, for which a marker counts only once it is committed. */
   long lastStable() {
-    boolean areMarkersCommitted = committed >= transactions.markersEnd();
-    return Math.min(committed, areMarkersCommitted ? stableAtEnd() : lastStable);
+    return lastStable;
   }
 
-  private long stableAtEnd() {
-    return transactions.firstOffset().orElse(end);
+  private void recordStableAtEnd() {
+    stableByEnd.put(end, transactions.firstOffset().orElse(end));
   }
 
   void onTrimmed(long offset) {
@@ -92,6 +89,7 @@ final class CopyLog {
   CopyStep append(BatchRun run, long deletedBefore) {
     end = run.end();
     last = run.last();
+    recordStableAtEnd();
     start = Math.max(start, Math.min(deletedBefore, end));
     return new CopyStep.Append(run.toBuffer(), end, start);
   }
