@@ -51,6 +51,9 @@ final class Observer {
   private final Map<NodeId, Map<PartitionId, Observation>> seen = new HashMap<>();
   private final List<NodeFact.Read> reads = new ArrayList<>();
 
+  /** For each partition, the newest epoch that has had a leader. */
+  private final Map<PartitionId, Integer> newestEpochs = new HashMap<>();
+
   /** The newest metadata epoch whose voter set is settled. */
   private int settledEpoch = -1;
 
@@ -218,6 +221,7 @@ final class Observer {
         world.trace(incarnation, partition, () -> "stops leading epoch " + was);
       }
       if (replica.ledEpoch() >= 0) {
+        newestEpochs.merge(partition, replica.ledEpoch(), Math::max);
         durability.onEpochStarted(partition, replica.commitQuorum());
         world.counts().elections++;
         world
@@ -244,7 +248,10 @@ final class Observer {
               "has epoch %d open, with a commit quorum of %d"
                   .formatted(replica.ledEpoch(), replica.commitQuorum()));
       if (!partition.equals(PartitionId.METADATA)) {
-        durability.onEpochOpened(partition, replica.commitQuorum());
+        // A deposed leader may open its epoch after a sole voter has taken over.
+        if (replica.ledEpoch() >= newestEpochs.get(partition)) {
+          durability.onEpochOpened(partition, replica.commitQuorum());
+        }
         losses.opened(partition);
       }
     }
