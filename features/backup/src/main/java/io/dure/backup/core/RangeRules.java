@@ -5,6 +5,7 @@ import io.dure.log.format.EpochHistory;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.model.Chunk;
+import io.dure.model.ChunkSeries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,8 +43,11 @@ public final class RangeRules {
       long localStart,
       long wanted,
       EpochHistory history) {
-    boolean endsInOwnBackup() {
-      return !range.spans().isEmpty() && ownUrl.equals(Optional.of(range.spans().getLast().url()));
+    /** Returns whether the last span keeps this series of the cluster's backup from expiring. */
+    boolean keeps(ChunkSeries series) {
+      return !range.spans().isEmpty()
+          && ownUrl.equals(Optional.of(range.spans().getLast().url()))
+          && series.compareTo(range.spans().getLast().last().series()) >= 0;
     }
   }
 
@@ -72,7 +76,7 @@ public final class RangeRules {
     RemoteRange range = now.range();
     long from = Math.max(range.end(), now.localStart());
     boolean isVoid = range.end() < now.localStart();
-    if (now.wanted() <= from || (!isVoid && (now.endsInOwnBackup() || !now.matches()))) {
+    if (now.wanted() <= from || (!isVoid && (now.keeps(uploaded.series()) || !now.matches()))) {
       return Optional.empty();
     }
     Span empty = Span.of(now.ownUrl().orElseThrow(), uploaded, from, from, 0, -1);
@@ -92,9 +96,8 @@ public final class RangeRules {
     }
     Span last = range.spans().getLast();
     if (!now.matches()
-        || !now.endsInOwnBackup()
         || tip.isEmpty()
-        || tip.get().series().compareTo(last.last().series()) < 0
+        || !now.keeps(tip.get().series())
         || Math.min(now.wanted(), tip.get().end()) <= range.end()) {
       return new Step.Wait();
     }
