@@ -22,6 +22,7 @@ final class SecondCluster {
   private final Deployment site;
   private final TieredPartition original;
   private Optional<TieredPartition> restored = Optional.empty();
+  private boolean isDeleting;
 
   SecondCluster(Deployment source, TieredPartition original, Trace.Sink sink) {
     this.source = source;
@@ -46,6 +47,7 @@ final class SecondCluster {
       acceptGaps();
       restore.finish();
       restored.ifPresent(it -> new TierReaders(site).readAll(it, Isolation.READ_COMMITTED));
+      source.await("the deletion in the source ends", () -> !isDeleting);
       return site.stats(
           Map.of("restores into another cluster", 1L, "chunks deleted", rules.deletedChunks()));
     } finally {
@@ -64,9 +66,11 @@ final class SecondCluster {
     long first = Math.min(original.firstKept(), original.log.end());
     long offset = site.rng.between(first, original.log.end());
     original.onDeletionRequested(offset);
+    isDeleting = true;
     new Client(source.brokers)
         .deleteRecords(original.topic, original.id, offset)
-        .run(_ -> original.onDeletionAcknowledged(offset), _ -> {});
+        .accept(_ -> original.onDeletionAcknowledged(offset))
+        .andAlways(() -> isDeleting = false);
     site.store.block(Workers.Lane.READ::equals);
     long expiryMs = source.profile.retentionMs() + 2 * source.profile.intervalMs();
     site.scheduler.afterMs(
