@@ -349,7 +349,7 @@ final class AssignedReplicas {
               context.disk(), () -> open(directory, topic, partition, settings)));
     } catch (DiskException e) {
       if (e.isFull()) {
-        throw e;
+        throw context.failed(partition.id(), e);
       }
       if (e.isOutOfFiles()) {
         failed.addTemporarily(partition.id(), directory, String.valueOf(e.getMessage()));
