@@ -69,8 +69,23 @@ public final class BackupChanges {
       return rejected(
           WireError.INVALID_UPDATE_VERSION, "Another controller has taken over the backup.");
     }
+    if (hasOutdatedCount(change.claim())) {
+      return rejected(WireError.INVALID_UPDATE_VERSION, "The backup's metadata has changed.");
+    }
     context.append(List.of(new MetadataRecord.BackupClaimed(change.claim())));
     return DONE;
+  }
+
+  /**
+   * Only a claim that has reached the store counts the points anew. Any other carries the previous
+   * count, which is outdated if it comes from an image that lacks the last one.
+   */
+  private boolean hasOutdatedCount(BackupClaim claim) {
+    return claim
+        .history()
+        .filter(it -> it.storedSequence() < claim.sequence() && it.points().isPresent())
+        .filter(it -> !it.points().equals(context.image().backup().history().points()))
+        .isPresent();
   }
 
   private CommandResult setRange(BackupChange.SetRange change) {

@@ -15,6 +15,7 @@ import io.dure.metadata.QuotaEntity;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.BackupClaim;
 import io.dure.metadata.backup.CopiedTopics;
+import io.dure.metadata.backup.PointCount;
 import io.dure.metadata.backup.RestoreImage;
 import io.dure.metadata.format.MetadataCodec;
 import io.dure.model.BackupStatus;
@@ -85,6 +86,14 @@ class BackupChangesTest {
         expected, new BackupClaim(1, token, List.of(), ChunkSeries.NONE, Set.of("host:1"), 0));
   }
 
+  private static BackupClaim counting(long sequence, long stored, Optional<Integer> points) {
+    Optional<PointCount> count = points.map(it -> new PointCount(0, 100, it, 0, 0));
+    var history = new BackupClaim.History(List.of(), stored, List.of(), Optional.empty(), count);
+    UUID token = new UUID(0, sequence);
+    return new BackupClaim(
+        sequence, token, List.of(), ChunkSeries.NONE, Set.of("host:1"), 0, Optional.of(history));
+  }
+
   private BackupChange begin(UUID id, BackupChange.Source source) {
     return new BackupChange.BeginRestore(
         id,
@@ -137,6 +146,24 @@ class BackupChangesTest {
         new Command.PurgeTopics(List.of(new Command.Deletion(id, cluster.nowMs)), cause));
     assertThat(cluster.image.topic(id)).isEmpty();
     return id;
+  }
+
+  @Test
+  void claimDoesNotBringBackAnEarlierCountOfPoints() {
+    Optional<UUID> first = Optional.of(FIRST);
+    accept(new BackupChange.Claim(Optional.empty(), counting(1, 0, Optional.empty())));
+    accept(new BackupChange.Claim(first, counting(1, 1, Optional.of(3))));
+    var advance = new BackupChange.Claim(first, counting(2, 1, Optional.of(3)));
+    accept(advance);
+    Optional<UUID> second = Optional.of(SECOND);
+    accept(new BackupChange.Claim(second, counting(2, 2, Optional.of(2))));
+
+    reject(advance, WireError.INVALID_UPDATE_VERSION);
+    reject(
+        new BackupChange.Claim(second, counting(3, 2, Optional.of(3))),
+        WireError.INVALID_UPDATE_VERSION);
+    // A takeover discards the count.
+    accept(new BackupChange.Claim(second, counting(3, 2, Optional.empty())));
   }
 
   @Test
