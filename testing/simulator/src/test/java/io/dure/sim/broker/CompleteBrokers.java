@@ -46,7 +46,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
-import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -75,10 +74,6 @@ public final class CompleteBrokers {
           "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
           SecurityKeys.SUPER_USERS.key(),
           "User:" + ADMINISTRATOR);
-
-  /** One epoch can have two reported leaders, because a node in a minority reports itself. */
-  private static final BinaryOperator<Leadership> NEWER =
-      (known, reported) -> reported.epoch() >= known.epoch() ? reported : known;
 
   /** One process. */
   public record Broker(SimNode sim, Cluster view, BrokerAssembly assembly) {
@@ -241,9 +236,17 @@ public final class CompleteBrokers {
   public Optional<Broker> leaderOf(PartitionId partition) {
     return any()
         .flatMap(asked -> asked.view().leaderForClients(partition))
-        .map(reported -> avoidsStaleMetadata ? newest.merge(partition, reported, NEWER) : reported)
+        .map(reported ->
+            avoidsStaleMetadata
+                ? newest.merge(partition, reported, CompleteBrokers::newer)
+                : reported)
         .map(leadership -> brokers.get(leadership.leader()))
         .filter(it -> !it.sim().isDead());
+  }
+
+  /** One epoch can have two reported leaders, because a node in a minority reports itself. */
+  private static Leadership newer(Leadership known, Leadership reported) {
+    return reported.epoch() >= known.epoch() ? reported : known;
   }
 
   /** Returns the coordinator of a group or transactional ID, which is stored in this topic. */
