@@ -77,8 +77,8 @@ public final class BackupChanges {
   }
 
   /**
-   * Only a claim that has reached the store counts the points anew. Any other carries the previous
-   * count, which is outdated if it comes from an image that lacks the last one.
+   * Only a claim that has reached the store updates the count of points. Any other claim copies the
+   * previous count, which is outdated if it comes from an image that lacks the last update.
    */
   private boolean hasOutdatedCount(BackupClaim claim) {
     return claim
