@@ -373,7 +373,7 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     @Override
     public void onUnreadable(long offset) {
       requestScrub(offset);
-      work().stuckLeader().onUnreadable();
+      work().stuckLeader().onUnreadable(offset);
     }
 
     @Override

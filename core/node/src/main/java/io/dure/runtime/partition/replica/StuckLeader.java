@@ -1,10 +1,14 @@
 package io.dure.runtime.partition.replica;
 
+import io.dure.base.PartitionId;
 import io.dure.log.PartitionLog;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.TopicImage;
 import io.dure.replication.Replica;
 import io.dure.replication.Role;
 import io.dure.runtime.peer.PeerMessage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Detects that this leader has been unable to commit pending records for several seconds, and
@@ -13,6 +17,7 @@ import io.dure.runtime.peer.PeerMessage;
  * only from the partition's event loop.
  */
 final class StuckLeader {
+  private static final Logger LOG = LoggerFactory.getLogger(StuckLeader.class);
   private static final long TIMEOUT_MS = 3_000;
   private static final long REPEAT_MS = 1_000;
 
@@ -40,6 +45,11 @@ final class StuckLeader {
 
   /** The time until which the leader counts as unable to read records that a follower needs. */
   private long unreadableUntilMs = Long.MIN_VALUE;
+
+  private long unreadableFrom;
+
+  /** The last epoch in which the unreadable records were logged. */
+  private int loggedEpoch = -1;
 
   /** The last time at which the oldest pending record waited only for disks. */
   private long awaitedDisksMs = Long.MIN_VALUE;
@@ -81,6 +91,9 @@ final class StuckLeader {
         && (isUnreadable || !waitsForBusyFollowers(nowMs))) {
       reportAtMs = nowMs + REPEAT_MS;
       services.toController(new PeerMessage.CannotLead(partition.image().id(), epoch));
+      if (isUnreadable && loggedEpoch != epoch) {
+        logUnreadable();
+      }
     }
     epoch = partition.ledEpoch();
     acknowledged = acknowledgedNow;
@@ -89,11 +102,28 @@ final class StuckLeader {
   }
 
   /**
-   * Notes that records for a follower are corrupt. If they are uncommitted, no other replica may
-   * have them, and only another leader can continue.
+   * Notes that records for a follower, which begin at {@code offset}, are corrupt. If they are
+   * uncommitted, no other replica may have them, and only another leader can continue.
    */
-  void onUnreadable() {
+  void onUnreadable(long offset) {
     unreadableUntilMs = services.context().clock().nowMs() + TIMEOUT_MS;
+    unreadableFrom = offset;
+  }
+
+  /**
+   * The scrubber ignores uncommitted records, so nothing else reports them. This replica is elected
+   * again as long as no other is known to have all committed records.
+   */
+  private void logUnreadable() {
+    loggedEpoch = epoch;
+    PartitionId id = partition.image().id();
+    LOG.error(
+        "topic {}, partition {}: this leader cannot commit, because a follower needs records at or"
+            + " after offset {} that are corrupt; requesting another leader. If this message"
+            + " repeats, see docs/operate/failures.md#corrupt-records",
+        services.metadata().image().topic(id.topic()).map(TopicImage::name).orElse(""),
+        id.index(),
+        unreadableFrom);
   }
 
   /** Returns true if this replica is the leader and could not commit at the last tick. */
