@@ -169,6 +169,20 @@ final class DiskDamageInjector {
     return damage == DiskDamage.CUT_SHORT || damage == DiskDamage.ZEROED;
   }
 
+  /** Returns true if the damage has changed uncommitted batches on which a partition depends. */
+  private boolean exceedsFaultModel(DiskDamage damage, DiskCopy before, SimDisk disk) {
+    if (resemblesTornWrite(damage)) {
+      // The node may have acknowledged those batches, and their leader may still count the
+      // acknowledgment.
+      return !durability.changedWhileUncommitted(before, disk.copy(), committed.ends()).isEmpty();
+    }
+    // If the other nodes also stop uncleanly, no replica can prove that those batches are
+    // uncommitted, and the partition waits for an operator.
+    return damage == DiskDamage.RECORDS_ROTTEN
+        && durability.changedWhileUncommitted(before, disk.copy(), committed.ends()).stream()
+            .anyMatch(durability::isInMemory);
+  }
+
   private void damage(NodeId node) {
     List<DiskDamage> possible = possible(node);
     if (possible.isEmpty()) {
@@ -190,10 +204,7 @@ final class DiskDamageInjector {
     Optional<DiskCopy> older = outdatedDisks.backupOf(node);
     DiskCopy before = disk.copy();
     String how = damage.apply(disk, older.orElseGet(new SimDisk(rng.split())::copy), rng);
-    if (resemblesTornWrite(damage)
-        && durability.changesUncommitted(before, disk.copy(), committed.ends())) {
-      // The node may have acknowledged those batches, and their leader may still count the
-      // acknowledgment.
+    if (exceedsFaultModel(damage, before, disk)) {
       disk.restore(before);
       how = "is unchanged";
     }

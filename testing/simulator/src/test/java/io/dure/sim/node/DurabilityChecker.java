@@ -137,18 +137,25 @@ final class DurabilityChecker {
     lostFromMemory.put(node, new ArrayList<>(List.of(disks.get(node).copyWithUnflushed())));
   }
 
+  boolean isInMemory(PartitionId partition) {
+    return inMemory.contains(partition);
+  }
+
   /**
-   * Returns true if a log had uncommitted batches in one copy of a disk and differs in the other.
+   * Returns the partitions whose logs had uncommitted batches in one copy of a disk and differ in
+   * the other.
    */
-  boolean changesUncommitted(
+  List<PartitionId> changedWhileUncommitted(
       DiskCopy before, DiskCopy after, Map<PartitionId, Long> committedEnds) {
     return locations.entrySet().stream()
-        .anyMatch(location -> {
+        .filter(location -> {
           Segments was = Segments.in(before.filesIn(location.getValue().directory));
           return !was.logs()
                   .equals(Segments.in(after.filesIn(location.getValue().directory)).logs())
               && was.hasBatchFrom(committedEnds.getOrDefault(location.getKey(), 0L));
-        });
+        })
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   /** Returns true if the disk has ever lost data, including through a simulated operator. */
