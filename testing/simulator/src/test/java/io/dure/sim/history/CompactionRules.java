@@ -48,7 +48,7 @@ final class CompactionRules {
                 it -> isPastMinLag(ledger.earliestTimeMs(entry, ledger.end()), it, it.untilMs()))) {
       return false;
     }
-    return isObsolete(entry, ledger.end())
+    return isObsolete(entry)
         || ((entry.isMarker() || !entry.record().hasValue())
             && views.stream()
                 .anyMatch(
@@ -60,12 +60,16 @@ final class CompactionRules {
     return lagMs == 0 || wallMs - timeMs >= lagMs;
   }
 
-  /** Returns whether a pass that ends at this offset (exclusive) removes an entry at any age. */
-  private boolean isObsolete(Entry entry, long end) {
+  private boolean isObsolete(Entry entry) {
+    return isObsolete(entry, successors(entry, ledger.end()));
+  }
+
+  /** Returns whether a pass that reads these successors removes an entry at any age. */
+  private static boolean isObsolete(Entry entry, Stream<Entry> successors) {
     return !entry.isMarker()
         && (!entry.record().hasKey()
             || entry.outcome() == Transaction.Outcome.ABORT
-            || successors(entry, end).findAny().isPresent());
+            || successors.findAny().isPresent());
   }
 
   private Stream<Entry> successors(Entry entry, long end) {
@@ -106,7 +110,7 @@ final class CompactionRules {
           "compaction keeps the last value of each key, and all recent records",
           () -> ledger.topic + " has lost " + entry);
       Event purge = entry.isMarker() ? Event.EXPIRED_MARKERS : Event.EXPIRED_TOMBSTONES;
-      run.events.count(isObsolete(entry, ledger.end()) ? Event.RECORDS_COMPACTED : purge);
+      run.events.count(isObsolete(entry) ? Event.RECORDS_COMPACTED : purge);
     }
   }
 
@@ -130,8 +134,11 @@ final class CompactionRules {
                       replica,
                       log.cleanedEnd(),
                       successors(entry, end).map(Entry::offset).toList());
+      // A follower never receives the successors that its leader has already removed.
+      Stream<Entry> received =
+          successors(entry, log.cleanedEnd()).filter(it -> present.contains(it.offset()));
       require(
-          offset >= log.cleanedEnd() || !isObsolete(entry, log.cleanedEnd()),
+          offset >= log.cleanedEnd() || !isObsolete(entry, received),
           "compaction removes obsolete records",
           detail);
       if (!entry.isMarker() && end == ledger.end()) {
