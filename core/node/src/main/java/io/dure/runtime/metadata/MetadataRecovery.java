@@ -55,7 +55,7 @@ public final class MetadataRecovery {
    * @param epoch the last epoch that the node joined, or -1 if none
    * @param end the log end offset (exclusive)
    * @param lastChangeMs the timestamp of the last record, by its leader's clock; empty if only a
-   *     snapshot remains
+   *     snapshot remains, or if corrupt records prevent the lookup
    * @param voters the voters according to the log
    * @param log the contents of the log, excluding snapshots
    */
@@ -121,7 +121,7 @@ public final class MetadataRecovery {
     return new Found(
         states.quorum().joinedEpoch(),
         image.endOffset(),
-        log.lookup(log.endOffset()).largest().map(TimedOffset::timestampMs),
+        lastChangeMs(log),
         VoterRecordReader.recovered(founders, snapshot, log).newest(),
         image,
         new LogSummary(
@@ -130,6 +130,18 @@ public final class MetadataRecovery {
             log.history().lastEpoch(),
             log.sizeBytes(),
             flaw(log, states)));
+  }
+
+  /** The lookup also reads records that a snapshot covers, which a recovery does not need. */
+  private static Optional<Long> lastChangeMs(PartitionLog log) {
+    try {
+      return log.lookup(log.endOffset()).largest().map(TimedOffset::timestampMs);
+    } catch (DiskException e) {
+      if (!e.isCorrupt()) {
+        throw e;
+      }
+      return Optional.empty();
+    }
   }
 
   private static Optional<String> flaw(PartitionLog log, ReplicaStates states) {

@@ -8,9 +8,11 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.metadata.PartitionImage;
+import io.dure.metadata.format.ImageSnapshot;
 import io.dure.runtime.metadata.MetadataRecovery.Found;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.storage.PartitionDirectories;
+import io.dure.sim.DiskCopy;
 import io.dure.sim.Seeds;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimClient.Pending;
@@ -122,6 +124,35 @@ class MetadataRecoveryTest {
     Found damaged = MetadataRecovery.inspect(cluster.disk(node), cluster.voters());
     assertThat(damaged.log().flaw()).isPresent();
     assertThat(damaged.log().end()).isZero();
+  }
+
+  @Test
+  void corruptLogThatASnapshotCoversDoesNotPreventRecovery() {
+    var cluster = new SimCluster(1, 3, 1).startAll();
+    var client = new SimClient(cluster);
+    client.awaitServing();
+    client.createTopic("t", 1, 3);
+    cluster.runForMs(2_000);
+    NodeId node = cluster.voters().getFirst();
+    cluster.stop(node);
+    SimDisk disk = cluster.disk(node);
+    Found whole = MetadataRecovery.inspect(disk, cluster.voters());
+    new MetadataSnapshots(disk, PartitionDirectories.METADATA)
+        .write(
+            new MetadataSnapshots.Stored(whole.end(), whole.epoch()),
+            ImageSnapshot.write(whole.image()));
+    DiskCopy intact = disk.copy();
+    String segment = PartitionDirectories.METADATA + "/00000000000000000000.log";
+
+    for (int at = 0; at < whole.log().sizeBytes(); at += 7) {
+      disk.restore(intact);
+      disk.flipBit(segment, at, 0);
+      MetadataRecovery.becomeSoleVoter(disk, node, cluster.voters(), RECOVERED);
+
+      assertThat(MetadataRecovery.inspect(disk, cluster.voters()).image().topic("t"))
+          .as("with byte %d corrupt", at)
+          .isPresent();
+    }
   }
 
   /** Covers the failure of each write or flush, followed by a power loss. */
