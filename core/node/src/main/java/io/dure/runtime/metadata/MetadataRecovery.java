@@ -22,6 +22,7 @@ import io.dure.metadata.format.ImageSnapshot;
 import io.dure.quorum.QuorumState;
 import io.dure.replication.ReplicaState;
 import io.dure.runtime.states.ReplicaStates;
+import io.dure.runtime.states.StoredQuorumState;
 import io.dure.runtime.storage.PartitionDirectories;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -96,26 +97,29 @@ public final class MetadataRecovery {
       long start, long end, int lastEpoch, long sizeBytes, Optional<String> flaw) {}
 
   /**
-   * Inspects the metadata in the directory. Makes no changes other than those of a normal startup.
+   * Inspects the metadata in the directory. The only change is the recovery of the log that a
+   * startup would also perform.
    */
   public static Found inspect(Disk disk, List<NodeId> founders) {
-    ReplicaStates states = states(disk);
+    StoredQuorumState states = StoredQuorumState.read(disk);
     PartitionLog log =
         PartitionLog.open(
             LogFiles.standalone(disk, PartitionDirectories.METADATA),
             LogSettings.DEFAULT,
-            states.minEnd(PartitionId.METADATA),
+            states.minEnd(),
             states.quorum().epoch());
     try {
       return inspect(log, states, snapshots(disk), founders);
     } finally {
       log.close();
-      states.close();
     }
   }
 
   private static Found inspect(
-      PartitionLog log, ReplicaStates states, MetadataSnapshots snapshots, List<NodeId> founders) {
+      PartitionLog log,
+      StoredQuorumState states,
+      MetadataSnapshots snapshots,
+      List<NodeId> founders) {
     ClusterImage snapshot = snapshots.newest().orElse(ClusterImage.EMPTY);
     ClusterImage image = MetadataReplay.replay(log, snapshot, log.endOffset());
     return new Found(
@@ -144,11 +148,11 @@ public final class MetadataRecovery {
     }
   }
 
-  private static Optional<String> flaw(PartitionLog log, ReplicaStates states) {
+  private static Optional<String> flaw(PartitionLog log, StoredQuorumState states) {
     var evidence =
         new Evidence(
             new ReplicaState(states.quorum().epoch(), states.quorum().joinedEpoch()),
-            states.minEnd(PartitionId.METADATA),
+            states.minEnd(),
             states.stoppedCleanly(),
             log.incompleteReason(),
             Evidence.Unflushed.NONE,
@@ -165,7 +169,13 @@ public final class MetadataRecovery {
     MetadataSnapshots snapshots = snapshots(disk);
     ReplicaStates states = states(disk);
     try {
-      change(disk, log -> becomeSoleVoter(log, states, snapshots, self, founders, recovered));
+      StoredQuorumState stored = StoredQuorumState.read(disk);
+      change(
+          disk,
+          log -> {
+            Found found = inspect(log, stored, snapshots, founders);
+            becomeSoleVoter(log, states, snapshots, self, found, recovered);
+          });
     } finally {
       states.close();
     }
@@ -176,10 +186,9 @@ public final class MetadataRecovery {
       ReplicaStates states,
       MetadataSnapshots snapshots,
       NodeId self,
-      List<NodeId> founders,
+      Found found,
       UUID recovered) {
     QuorumState state = states.quorum();
-    Found found = inspect(log, states, snapshots, founders);
     ClusterImage image = recovered(found.image(), self, recovered);
     snapshots.write(
         new MetadataSnapshots.Stored(image.endOffset(), Math.max(0, found.epoch())),

@@ -46,7 +46,7 @@ public final class ReplicaStates {
     this.writer = new StateWriter(disk, flushes, recovered.table(), recovered.file());
   }
 
-  /** Opens the file in the data directory of a stopped node, to inspect or repair it. */
+  /** Opens the file in the data directory of a stopped node, to repair it. */
   public static ReplicaStates open(Disk disk, FlushQueue flushes) {
     return new ReplicaStates(disk, flushes, Optional.empty());
   }

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The result of opening {@code replica-states}.
  *
- * @param file the file, which has just been rewritten with the content of {@code table}
+ * @param file the file, which {@link #run} has rewritten with the content of {@code table}
  * @param stoppedCleanly see {@link ReplicaStates#stoppedCleanly}
  */
 record StateRecovery(StateTable table, StateFile file, boolean stoppedCleanly) {
@@ -25,6 +25,16 @@ record StateRecovery(StateTable table, StateFile file, boolean stoppedCleanly) {
    *     a stopped node
    */
   static StateRecovery run(Disk disk, Optional<NodeSettings> starting) {
+    StateRecovery found = read(disk);
+    starting.ifPresent(settings -> start(found.table(), settings));
+    found.file().rewrite(found.table().snapshot());
+    // The marker is evidence of corruption, so it is kept until the result is durable.
+    CleanShutdownMarker.remove(disk);
+    return found;
+  }
+
+  /** Reads the file without changing it or the marker. This call blocks. */
+  static StateRecovery read(Disk disk) {
     Optional<CleanShutdownMarker> marker = CleanShutdownMarker.read(disk);
     StateFile.Contents found = StateFile.read(disk);
     StateTable table = StateTable.of(found.entries());
@@ -41,10 +51,6 @@ record StateRecovery(StateTable table, StateFile file, boolean stoppedCleanly) {
           StateFile.NAME);
       table.allIncomplete().forEach(table::apply);
     }
-    starting.ifPresent(settings -> start(table, settings));
-    found.file().rewrite(table.snapshot());
-    // The marker is evidence of corruption, so it is kept until the result is durable.
-    CleanShutdownMarker.remove(disk);
     return new StateRecovery(table, found.file(), stoppedCleanly);
   }
 

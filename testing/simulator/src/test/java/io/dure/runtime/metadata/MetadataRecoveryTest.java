@@ -11,6 +11,7 @@ import io.dure.metadata.PartitionImage;
 import io.dure.metadata.format.ImageSnapshot;
 import io.dure.runtime.metadata.MetadataRecovery.Found;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
+import io.dure.runtime.states.StoredQuorumState;
 import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.sim.DiskCopy;
 import io.dure.sim.Seeds;
@@ -124,6 +125,19 @@ class MetadataRecoveryTest {
     Found damaged = MetadataRecovery.inspect(cluster.disk(node), cluster.voters());
     assertThat(damaged.log().flaw()).isPresent();
     assertThat(damaged.log().end()).isZero();
+  }
+
+  /** After an unclean shutdown, a bare majority delays its elections. */
+  @Test
+  void inspectionKeepsACleanShutdown() {
+    var cluster = new SimCluster(1, 3, 1).startAll();
+    new SimClient(cluster).awaitServing();
+    NodeId node = cluster.voters().getFirst();
+    cluster.stop(node);
+
+    MetadataRecovery.inspect(cluster.disk(node), cluster.voters());
+
+    assertThat(StoredQuorumState.read(cluster.disk(node)).stoppedCleanly()).isTrue();
   }
 
   @Test
