@@ -18,6 +18,8 @@ import io.dure.runtime.metadata.MetadataRecovery;
 import io.dure.runtime.metadata.MetadataRecovery.Found;
 import io.dure.runtime.metadata.MetadataRecovery.LogSummary;
 import io.dure.runtime.storage.FileDisk;
+import io.dure.runtime.storage.PartitionDirectories;
+import io.dure.runtime.storage.StrayDirectories;
 import io.dure.server.config.Arguments;
 import io.dure.server.directory.AuditFile;
 import io.dure.server.directory.DataDirectory;
@@ -174,6 +176,7 @@ final class RecoverMetadata {
     if (followed.isPresent()) {
       follow(disk, meta, found, followed.get(), commandOutput);
     } else {
+      checkSetAsideLog(disk, found, commandOutput);
       recoverAsOnlyVoter(disk, meta, found, commandOutput);
     }
     commandOutput.fact("done", confirmed).end();
@@ -224,6 +227,27 @@ final class RecoverMetadata {
 
   private static String ids(List<NodeId> nodes) {
     return nodes.stream().map(node -> "" + node.value()).collect(Collectors.joining(", "));
+  }
+
+  /** A startup sets a corrupt log aside, and a recovery without it would delete every topic. */
+  private void checkSetAsideLog(FileDisk disk, Found found, CommandOutput commandOutput)
+      throws ConfigException {
+    Optional<Path> setAside =
+        StrayDirectories.newestOf(disk, PartitionDirectories.METADATA).map(disk.root()::resolve);
+    if (found.end() > 0 || setAside.isEmpty()) {
+      return;
+    }
+    String advice =
+        ("a startup moved the damaged metadata to %s, and a recovery without it would delete all"
+                + " topics. To use its intact part, delete the directory %s, give the moved"
+                + " directory that name, and repeat this command before you start the broker. To"
+                + " continue without it, move it out of the data directory")
+            .formatted(setAside.get(), disk.root().resolve(PartitionDirectories.METADATA));
+    if (confirmed) {
+      throw new ConfigException(advice);
+    }
+    commandOutput.line("warning: %s.", advice);
+    commandOutput.fact("setAside", setAside.get());
   }
 
   private void recoverAsOnlyVoter(

@@ -1,5 +1,6 @@
 package io.dure.server;
 
+import static io.dure.runtime.storage.PartitionDirectories.METADATA;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
@@ -18,6 +19,7 @@ import io.dure.model.RestoreOptions;
 import io.dure.runtime.metadata.MetadataRecovery;
 import io.dure.runtime.metadata.TestSnapshots;
 import io.dure.runtime.storage.FileDisk;
+import io.dure.runtime.storage.StrayDirectories;
 import io.dure.server.directory.MetaProperties;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -149,6 +151,31 @@ class RecoverMetadataTest {
                   false,
                   List.of()));
     }
+  }
+
+  @Test
+  void recoveryIsRefusedWhileTheOnlyMetadataIsSetAside() {
+    List<MetadataRecord> records = List.of(new MetadataRecord.ClusterFormed(CLUSTER));
+    Path setAside;
+    try (FileDisk disk = FileDisk.open(directory)) {
+      MetadataRecovery.inspect(disk, List.of(new NodeId(3)));
+      TestSnapshots.write(disk, ClusterImage.EMPTY.apply(records, 5));
+      StrayDirectories.setAside(disk, METADATA, 0, "corrupt");
+      setAside = directory.resolve(StrayDirectories.newestOf(disk, METADATA).orElseThrow());
+    }
+
+    assertThat(run()).contains("end offset 0", "moved the damaged metadata to " + setAside);
+    assertThat(status).isZero();
+    assertThat(run("--yes-lose-data")).contains("would delete all topics");
+    assertThat(status).isEqualTo(1);
+
+    try (FileDisk disk = FileDisk.open(directory)) {
+      disk.delete(METADATA);
+      disk.rename(setAside.getFileName().toString(), METADATA);
+    }
+    assertThat(run("--yes-lose-data"))
+        .contains("of cluster AAAAAAAAAAcAAAAAAAAABw", "end offset 5");
+    assertThat(status).isZero();
   }
 
   @Test

@@ -53,8 +53,9 @@ public final class MetadataRecovery {
   /**
    * The metadata in a data directory, committed or not.
    *
-   * @param epoch the last epoch that the node joined, or -1 if none
-   * @param end the log end offset (exclusive)
+   * @param epoch the last epoch that the node joined, or -1 if none; if the log is corrupt, at most
+   *     that of the last usable record
+   * @param end the end offset (exclusive) of the records that precede any corruption
    * @param lastChangeMs the timestamp of the last record, by its leader's clock; empty if only a
    *     snapshot remains, or if corrupt records prevent the lookup
    * @param voters the voters according to the log
@@ -121,19 +122,22 @@ public final class MetadataRecovery {
       MetadataSnapshots snapshots,
       List<NodeId> founders) {
     ClusterImage snapshot = snapshots.newest().orElse(ClusterImage.EMPTY);
-    ClusterImage image = MetadataReplay.replay(log, snapshot, log.endOffset());
+    MetadataReplay.Replayed replayed = MetadataReplay.replay(log, snapshot);
+    ClusterImage image = replayed.image();
+    boolean isWhole = replayed.obstacle().isEmpty();
+    int joined = states.quorum().joinedEpoch();
     return new Found(
-        states.quorum().joinedEpoch(),
+        isWhole ? joined : Math.min(joined, log.history().epochAt(image.endOffset() - 1)),
         image.endOffset(),
-        lastChangeMs(log),
-        VoterRecordReader.recovered(founders, snapshot, log).newest(),
+        isWhole ? lastChangeMs(log) : Optional.empty(),
+        VoterRecordReader.named(image, founders),
         image,
         new LogSummary(
             log.startOffset(),
             log.endOffset(),
             log.history().lastEpoch(),
             log.sizeBytes(),
-            flaw(log, states)));
+            replayed.obstacle().or(() -> flaw(log, states))));
   }
 
   /** The lookup also reads records that a snapshot covers, which a recovery does not need. */
@@ -162,7 +166,7 @@ public final class MetadataRecovery {
 
   /**
    * Makes the node the only voter of the cluster {@code recovered}, effective at its next startup.
-   * All records in its log are treated as committed. Idempotent.
+   * All records in its log that precede any corruption are treated as committed. Idempotent.
    */
   public static void becomeSoleVoter(
       Disk disk, NodeId self, List<NodeId> founders, UUID recovered) {

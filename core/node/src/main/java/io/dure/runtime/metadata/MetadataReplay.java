@@ -1,5 +1,6 @@
 package io.dure.runtime.metadata;
 
+import io.dure.base.DiskException;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.LogRecord;
@@ -7,23 +8,54 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.format.MetadataCodec;
 import java.util.ArrayList;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Applies records of the metadata log to an image. Stateless. */
 final class MetadataReplay {
   private static final int READ_BYTES = 1 << 20;
 
+  /** A read returns at least one batch, whatever its limit. */
+  private static final int ONE_BATCH = 1;
+
   private MetadataReplay() {}
 
   /**
-   * Applies the records of {@code log} from the end of {@code image} to {@code upTo} (exclusive).
+   * The result of a replay.
+   *
+   * @param obstacle the reason why {@code image} ends before the log; empty if it has all records
    */
-  static ClusterImage replay(PartitionLog log, ClusterImage image, long upTo) {
-    ClusterImage newer = image;
-    while (newer.endOffset() < upTo) {
-      newer = apply(newer, log.readSpan(newer.endOffset(), READ_BYTES, upTo), _ -> {});
+  record Replayed(ClusterImage image, Optional<String> obstacle) {}
+
+  /** Applies the records of {@code log} that follow {@code snapshot}, as far as they are intact. */
+  static Replayed replay(PartitionLog log, ClusterImage snapshot) {
+    if (snapshot.endOffset() < log.startOffset()) {
+      return new Replayed(
+          snapshot,
+          Optional.of(
+              "the snapshot of the records before offset %d is missing or corrupt"
+                  .formatted(log.startOffset())));
     }
-    return newer;
+    ClusterImage image = snapshot;
+    int maxBytes = READ_BYTES;
+    while (image.endOffset() < log.endOffset()) {
+      try {
+        image = apply(image, log.readSpan(image.endOffset(), maxBytes, log.endOffset()), _ -> {});
+      } catch (DiskException e) {
+        if (!e.isCorrupt()) {
+          throw e;
+        }
+        if (maxBytes == ONE_BATCH) {
+          return new Replayed(
+              image,
+              Optional.of(
+                  "the records from offset %d on cannot be used: %s"
+                      .formatted(image.endOffset(), e.getMessage())));
+        }
+        maxBytes = ONE_BATCH;
+      }
+    }
+    return new Replayed(image, Optional.empty());
   }
 
   /** Applies the records that follow {@code image}, and passes each of them to {@code seen}. */

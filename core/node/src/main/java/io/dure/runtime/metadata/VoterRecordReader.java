@@ -21,15 +21,7 @@ final class VoterRecordReader {
 
   /**
    * Returns the voter sets on this disk, committed or not: the set in the newest snapshot (or the
-   * founding voters), followed by the sets in the log.
-   */
-  static VoterSets recovered(List<NodeId> founders, ClusterImage snapshot, PartitionLog log) {
-    return recovered(founders, snapshot, log, _ -> {});
-  }
-
-  /**
-   * Like {@link #recovered(List, ClusterImage, PartitionLog)}, but also passes all batches read to
-   * {@code spans}.
+   * founding voters), followed by the sets in the log. Passes all batches read to {@code spans}.
    */
   static VoterSets recovered(
       List<NodeId> founders, ClusterImage snapshot, PartitionLog log, Consumer<BatchSpan> spans) {

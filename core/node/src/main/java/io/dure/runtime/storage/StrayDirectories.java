@@ -2,7 +2,9 @@ package io.dure.runtime.storage;
 
 import io.dure.base.Disk;
 import io.dure.base.DiskException;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +40,13 @@ public final class StrayDirectories {
 
   static List<String> list(Disk disk) {
     return disk.list("").stream().filter(name -> name.endsWith(SUFFIX)).toList();
+  }
+
+  /** Returns the name under which {@code directory} was last set aside, if it is still retained. */
+  public static Optional<String> newestOf(Disk disk, String directory) {
+    return list(disk).stream()
+        .filter(name -> name.startsWith(directory + "."))
+        .max(Comparator.comparingLong(StrayDirectories::untilMs));
   }
 
   /** Deletes the expired directories, or all of them if the disk is nearly full. */

@@ -42,6 +42,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class MetadataRecoveryTest {
   private static final UUID RECOVERED = new UUID(7, 7);
   private static final int NODES = 5;
+  private static final int BATCH_HEADER_BYTES = 61;
+  private static final String SEGMENT = PartitionDirectories.METADATA + "/00000000000000000000.log";
 
   private final Map<PartitionId, List<String>> acknowledged = new HashMap<>();
   private final List<PartitionId> partitions = new ArrayList<>();
@@ -156,16 +158,57 @@ class MetadataRecoveryTest {
             new MetadataSnapshots.Stored(whole.end(), whole.epoch()),
             ImageSnapshot.write(whole.image()));
     DiskCopy intact = disk.copy();
-    String segment = PartitionDirectories.METADATA + "/00000000000000000000.log";
 
     for (int at = 0; at < whole.log().sizeBytes(); at += 7) {
       disk.restore(intact);
-      disk.flipBit(segment, at, 0);
+      disk.flipBit(SEGMENT, at, 0);
       MetadataRecovery.becomeSoleVoter(disk, node, cluster.voters(), RECOVERED);
 
       assertThat(MetadataRecovery.inspect(disk, cluster.voters()).image().topic("t"))
           .as("with byte %d corrupt", at)
           .isPresent();
+    }
+  }
+
+  @Test
+  void corruptLogIsRecoveredUpToTheCorruptionOrDiscarded() {
+    var cluster = new SimCluster(1, 3, 1).startAll();
+    var client = new SimClient(cluster);
+    client.awaitServing();
+    client.createTopic("early", 1, 3);
+    cluster.runForMs(2_000);
+    NodeId node = cluster.voters().getFirst();
+    cluster.stop(node);
+    SimDisk disk = cluster.disk(node);
+    Found early = MetadataRecovery.inspect(disk, cluster.voters());
+    cluster.start(node);
+    client.awaitServing();
+    client.createTopic("late", 1, 3);
+    cluster.runForMs(2_000);
+    cluster.stop(node);
+    Found whole = MetadataRecovery.inspect(disk, cluster.voters());
+    DiskCopy intact = disk.copy();
+
+    for (int at = 0; at < whole.log().sizeBytes(); at += 7) {
+      disk.restore(intact);
+      disk.flipBit(SEGMENT, at, 0);
+      DiskCopy corrupt = disk.copy();
+      Found found = MetadataRecovery.inspect(disk, cluster.voters());
+      MetadataRecovery.becomeSoleVoter(disk, node, cluster.voters(), RECOVERED);
+      Found recovered = MetadataRecovery.inspect(disk, cluster.voters());
+      disk.restore(corrupt);
+      MetadataRecovery.deleteMetadata(disk);
+
+      assertThat(found.log().flaw()).as("with byte %d corrupt", at).isPresent();
+      assertThat(found).isLessThan(whole);
+      assertThat(recovered.log().flaw()).isEmpty();
+      assertThat(recovered.image().topics()).hasSameSizeAs(found.image().topics());
+      assertThat(MetadataRecovery.inspect(disk, cluster.voters()).end()).isZero();
+      // A read also verifies the header of the next batch.
+      if (at >= early.log().sizeBytes() + BATCH_HEADER_BYTES) {
+        assertThat(found.end()).as("with byte %d corrupt", at).isGreaterThanOrEqualTo(early.end());
+        assertThat(recovered.image().topic("early")).isPresent();
+      }
     }
   }
 
