@@ -2,10 +2,6 @@ package io.dure.runtime.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.runtime.peer.PeerMessage;
@@ -14,10 +10,7 @@ import io.dure.sim.SimCluster;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** Tests a leader whose uncommitted records are corrupt, so that no replica can repair them. */
 class CorruptTailTest {
@@ -26,22 +19,6 @@ class CorruptTailTest {
 
   private final SimCluster cluster = new SimCluster(3, 3, 1).startAll();
   private final SimClient client = new SimClient(cluster);
-  private final Logger logger =
-      (Logger) LoggerFactory.getLogger("io.dure.runtime.partition.replica.StuckLeader");
-  private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
-
-  @BeforeEach
-  void captureLog() {
-    lines.start();
-    logger.addAppender(lines);
-    logger.setLevel(Level.ERROR);
-  }
-
-  @AfterEach
-  void releaseLog() {
-    logger.detachAppender(lines);
-    logger.setLevel(null);
-  }
 
   @Test
   void leaderThatCannotSendItsLogIsReplacedWithoutAWrite() {
@@ -83,10 +60,11 @@ class CorruptTailTest {
     corruptThirdRecord(damaged);
 
     cluster.startAll();
-    cluster.runForMs(20_000);
+    List<String> errors =
+        CapturedErrors.during(
+            "io.dure.runtime.partition.replica.StuckLeader", () -> cluster.runForMs(20_000));
 
-    assertThat(lines.list)
-        .extracting(ILoggingEvent::getFormattedMessage)
+    assertThat(errors)
         .hasSizeBetween(2, 4)
         .allSatisfy(
             line -> assertThat(line).contains("topic t, partition 0", "offset 2 that are corrupt"));

@@ -14,13 +14,9 @@ import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Serves the fetches of one partition. Stateless; called only on the partition's event loop. */
 public final class PartitionReads {
-  private static final Logger LOG = LoggerFactory.getLogger(PartitionReads.class);
-
   private PartitionReads() {}
 
   /**
@@ -70,7 +66,7 @@ public final class PartitionReads {
       host.requestScrub(offset);
     }
     if (offset >= host.log().startOffset()) { // the backup reports the failures of its store
-      LOG.error("failed to read partition {} at offset {}: {}", host.id(), offset, e.getMessage());
+      host.services().readFailures().onFailure(host, offset, e);
     }
   }
 

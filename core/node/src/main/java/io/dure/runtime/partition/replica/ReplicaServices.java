@@ -37,6 +37,7 @@ public final class ReplicaServices {
   private final MemoryBudget waitingBytes;
   private final FirstWriteQueue<LogDirectory> firstWrites;
   private final PartitionMetrics metrics = new PartitionMetrics();
+  private final ReadFailureLog readFailures = new ReadFailureLog();
   private final TopicTraffic traffic;
   private Optional<RemoteLogs> remoteLogs = Optional.empty();
 
@@ -83,6 +84,10 @@ public final class ReplicaServices {
 
   public MetadataView metadata() {
     return metadata;
+  }
+
+  public ReadFailureLog readFailures() {
+    return readFailures;
   }
 
   /** Returns the budget for all appends waiting to be committed. */

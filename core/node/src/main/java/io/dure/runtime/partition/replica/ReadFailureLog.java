@@ -1,0 +1,36 @@
+package io.dure.runtime.partition.replica;
+
+import io.dure.base.DiskException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs the failed reads of clients at a limited rate, because a consumer retries a corrupt offset
+ * at once. Accessed only from one event loop.
+ */
+public final class ReadFailureLog {
+  private static final Logger LOG = LoggerFactory.getLogger(ReadFailureLog.class);
+  private static final long INTERVAL_MS = 10_000;
+
+  private long nextLineMs = Long.MIN_VALUE;
+  private long omitted;
+
+  ReadFailureLog() {}
+
+  public void onFailure(ReplicaHost host, long offset, DiskException e) {
+    long nowMs = host.services().context().clock().nowMs();
+    if (nowMs < nextLineMs) {
+      omitted++;
+      return;
+    }
+    LOG.error(
+        "topic {}, partition {}: failed to read at offset {}: {}{}",
+        host.topicName(),
+        host.id().index(),
+        offset,
+        e.getMessage(),
+        omitted == 0 ? "" : " (%d earlier failures were not logged)".formatted(omitted));
+    nextLineMs = nowMs + INTERVAL_MS;
+    omitted = 0;
+  }
+}
