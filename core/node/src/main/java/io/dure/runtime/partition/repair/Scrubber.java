@@ -266,9 +266,13 @@ public final class Scrubber {
 
   /**
    * Handles detected corruption. Corruption above the high watermark is ignored; the next round
-   * detects it again.
+   * detects it again. Each read of a corrupt range causes a scrub, but only the first is reported.
    */
   private void onDamage(ReplicaHost host, Damage damage) {
+    if (!host.isClosed() && host.log().repair().damages().contains(damage)) {
+      repairDamage(host, damage, true);
+      return;
+    }
     if (host.isClosed()
         || damage.end() > host.partition().highWatermark()
         || !host.log().repair().recordDamage(damage)) {
