@@ -212,6 +212,23 @@ class MetadataRecoveryTest {
     }
   }
 
+  @Test
+  void logWithoutItsSnapshotIsReportedAsUnusable() {
+    var cluster = new SimCluster(1, 3, 1).startAll();
+    new SimClient(cluster).awaitServing();
+    NodeId node = cluster.voters().getFirst();
+    cluster.stop(node);
+    SimDisk disk = cluster.disk(node);
+    MetadataRecovery.becomeSoleVoter(disk, node, cluster.voters(), RECOVERED);
+    var snapshots = new MetadataSnapshots(disk, PartitionDirectories.METADATA);
+    snapshots.list().forEach(snapshots::delete);
+
+    Found found = MetadataRecovery.inspect(disk, cluster.voters());
+
+    assertThat(found.end()).isZero();
+    assertThat(found.log().flaw().orElseThrow()).contains("snapshot", "missing or corrupt");
+  }
+
   /** Covers the failure of each write or flush, followed by a power loss. */
   @Test
   void stepInterruptedByDiskFailureReportsErrorAndCanBeRetried() {
