@@ -9,6 +9,7 @@ import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.runtime.partition.api.Partitions.Locate;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
 import io.dure.runtime.partition.api.Partitions.ReadRequest;
+import io.dure.runtime.partition.replica.ReadFailureLog;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
@@ -66,7 +67,9 @@ public final class PartitionReads {
       host.requestScrub(offset);
     }
     if (offset >= host.log().startOffset()) { // the backup reports the failures of its store
-      host.services().readFailures().onFailure(host, offset, e);
+      long nowMs = host.services().context().clock().nowMs();
+      ReadFailureLog failures = host.services().readFailures();
+      failures.onFailure(host.topicName(), host.id().index(), offset, e, nowMs);
     }
   }
 

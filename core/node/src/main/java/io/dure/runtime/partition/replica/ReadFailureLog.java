@@ -17,16 +17,15 @@ public final class ReadFailureLog {
 
   ReadFailureLog() {}
 
-  public void onFailure(ReplicaHost host, long offset, DiskException e) {
-    long nowMs = host.services().context().clock().nowMs();
+  public void onFailure(String topic, int partition, long offset, DiskException e, long nowMs) {
     if (nowMs < nextLineMs) {
       omitted++;
       return;
     }
     LOG.error(
         "topic {}, partition {}: failed to read at offset {}: {}{}",
-        host.topicName(),
-        host.id().index(),
+        topic,
+        partition,
         offset,
         e.getMessage(),
         omitted == 0 ? "" : " (%d earlier failures were not logged)".formatted(omitted));
