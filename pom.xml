@@ -6,7 +6,7 @@
 
   <groupId>io.dure</groupId>
   <artifactId>dure-parent</artifactId>
-  <version>0.4.0-SNAPSHOT</version>
+  <version>0.5.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Dure parent</name>
   <description>The modules of Dure, and the versions and plugin settings that they share</description>

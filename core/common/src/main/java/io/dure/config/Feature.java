@@ -69,10 +69,10 @@ public enum Feature {
 
   /**
    * Specific to Dure: one level for each release that stores something that its predecessor cannot
-   * read. 1: release 0.2.0. 2: release 0.3.0. 3: release 0.4.0. New clusters start at the highest
-   * level; an operator raises it to finalize an upgrade.
+   * read. 1: release 0.2.0. 2: release 0.3.0. 3: release 0.4.0. 4: release 0.5.0. New clusters
+   * start at the highest level; an operator raises it to finalize an upgrade.
    */
-  DURE_VERSION("dure.version", 0, 3);
+  DURE_VERSION("dure.version", 0, 4);
 
   private static final List<FeatureRange> SUPPORTED =
       Arrays.stream(values()).map(Feature::range).toList();

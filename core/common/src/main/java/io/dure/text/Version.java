@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 /** The version of this program. */
 public final class Version {
   /** The release, followed by the commit in parentheses. */
-  public static final String TEXT = "0.4.0 (commit " + commit() + ")";
+  public static final String TEXT = "0.5.0 (commit " + commit() + ")";
 
   private Version() {}
 

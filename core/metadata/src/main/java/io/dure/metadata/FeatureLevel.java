@@ -65,7 +65,9 @@ public enum FeatureLevel {
    * measured sizes of spans and the count of points. It would also stop at the appointment of a
    * sole voter.
    */
-  RELEASE_0_4(Feature.DURE_VERSION, 3, WireError.INVALID_CONFIG, "the features of release 0.4.0");
+  RELEASE_0_4(Feature.DURE_VERSION, 3, WireError.INVALID_CONFIG, "the features of release 0.4.0"),
+  /** Release 0.4.0 would let one of two replicas continue alone without the topic's consent. */
+  RELEASE_0_5(Feature.DURE_VERSION, 4, WireError.INVALID_CONFIG, "the features of release 0.5.0");
 
   private final Feature feature;
   private final int number;

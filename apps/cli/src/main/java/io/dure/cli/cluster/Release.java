@@ -23,7 +23,8 @@ enum Release {
       "accepting gaps in a backup, purging it, and merging its small objects",
       "queues that keep their state in restores and mirrors",
       "tiered storage for a mirror's copies"),
-  V0_4(3, "0.4.0", "restore points of the other topics while a partition has no leader");
+  V0_4(3, "0.4.0", "restore points of the other topics while a partition has no leader"),
+  V0_5(4, "0.5.0", "a third replica for topics that have two");
 
   private static final Pattern VERSION = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})\\.");
 

@@ -40,7 +40,9 @@ class UpgradeStateTest {
     "2, 0.3.0 -, UNKNOWN, 2, release of broker 2 is unknown",
     "1, 0.4.0 0.3.0, ROLLING, 3, Upgrade broker 2",
     "1, 0.4.0 0.4.0, READY, 3, upgrade finalize",
-    "3, 0.4.0 -, FINALIZED, 3, all features of release 0.4.0"
+    "3, 0.4.0 -, UNKNOWN, 3, release of broker 2 is unknown",
+    "3, 0.5.0 0.4.0, ROLLING, 4, Upgrade broker 2",
+    "4, 0.5.0 -, FINALIZED, 4, all features of release 0.5.0"
   })
   void stageFollowsFromTheReleasesAndTheLevel(
       int level, String releases, Stage stage, int target, String summary) {
