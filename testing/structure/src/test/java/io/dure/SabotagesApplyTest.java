@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks the mutation patches without running them, which takes about an hour. */
+/** Checks the mutation patches without running them. */
 class SabotagesApplyTest {
   private static final List<Path> TEST_SOURCES = Repository.testSources();
 
@@ -31,29 +31,33 @@ class SabotagesApplyTest {
     assertThat(git.waitFor()).as("%s: %s", patch, said).isZero();
   }
 
-  /** Without either, every run of the patch searches through the seeds. */
+  /** Every refactoring must repair the patches, so a rule with only a unit test has none. */
   @ParameterizedTest
   @MethodSource("patches")
-  void patchNamesSeedOrExistingTest(Path patch) throws IOException {
+  void namedTestExistsAndIsASimulationUnlessItGuardsAnInvariant(Path patch) throws IOException {
     List<String> lines = Files.readAllLines(patch);
-    assertThat(lines)
-        .as("the header of %s", patch)
-        .anyMatch(line -> line.startsWith("Seed: ") || line.startsWith("Test: "));
+    boolean mayNameAnyTest =
+        lines.stream()
+            .anyMatch(line -> line.startsWith("Seed: ") || line.startsWith("Invariant: "));
     for (String line : lines) {
       if (line.startsWith("Test: ")) {
         String[] words = line.split("[# ]");
-        assertThat(sourceOf(words[1])).as("%s: %s", patch, line).contains(" " + words[2] + "(");
+        Path source = sourceOf(words[1]);
+        assertThat(source).content().as("%s: %s", patch, line).contains(" " + words[2] + "(");
+        assertThat(mayNameAnyTest || source.startsWith(Repository.file("testing")))
+            .as("%s names a test of a product module, but no invariant", patch)
+            .isTrue();
       }
     }
   }
 
-  private static String sourceOf(String className) throws IOException {
+  private static Path sourceOf(String className) {
     String name = className.replaceFirst("\\$.*", "").replace('.', '/') + ".java";
     for (Path file : TEST_SOURCES) {
       if (file.endsWith(name)) {
-        return Files.readString(file);
+        return file;
       }
     }
-    return "";
+    throw new AssertionError("no test class " + className);
   }
 }

@@ -30,15 +30,16 @@ import javax.tools.ToolProvider;
  * not apply or no seed finds the violation, because the simulator then no longer tests that rule.
  * Also fails if that seed violates an invariant without the patch.
  *
- * <p>The header of a patch may specify a seed to try first ({@code Seed: 17}) and system properties
- * that make its fault more likely ({@code With: sim.memory=true}). If random schedules rarely reach
- * the fault, it specifies a test with a scripted schedule ({@code Test: io.dure.SomeTest#method}).
- * With both, the test catches the patch when a change has made the seed miss it. {@code Simulation:
- * NAME} selects another simulation than those of its level.
+ * <p>The search starts at seed 0. If that takes too long, the header of a patch specifies a seed to
+ * try first ({@code Seed: 1731}), or system properties that make its fault more likely ({@code
+ * With: sim.memory=true}). If random schedules rarely reach the fault, it specifies a test with a
+ * scripted schedule ({@code Test: io.dure.SomeTest#method}). With both, the test catches the patch
+ * when a change has made the seed miss it. {@code Simulation: NAME} selects another simulation than
+ * those of its level.
  *
  * <p>The options {@code --level}, {@code --only}, {@code --changed} and {@code --sample} select
- * patches, and {@code --seeds} limits the search. {@code --with seeds} selects the patches that
- * have a seed, and ignores their tests.
+ * patches, and {@code --seeds} limits the search. {@code --with seeds} omits the patches that only
+ * a test catches, and ignores the tests of the others.
  */
 public final class SabotageMain {
   private static final String OPTIONS =
@@ -158,7 +159,10 @@ public final class SabotageMain {
     private static List<Path> withSeeds(List<Path> patches) throws IOException {
       List<Path> selected = new ArrayList<>();
       for (Path patch : patches) {
-        header(patch, "Seed: ").findFirst().ifPresent(_ -> selected.add(patch));
+        if (header(patch, "Seed: ").findAny().isPresent()
+            || header(patch, "Test: ").findAny().isEmpty()) {
+          selected.add(patch);
+        }
       }
       return selected;
     }
