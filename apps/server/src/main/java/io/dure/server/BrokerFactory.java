@@ -14,15 +14,14 @@ import io.dure.broker.request.CertificateAuthorities;
 import io.dure.broker.request.DataVolume;
 import io.dure.broker.request.JoinTokens;
 import io.dure.broker.request.TlsStores;
-import io.dure.config.NodeKeys;
 import io.dure.memory.Budget;
 import io.dure.mirror.MirrorFeature;
 import io.dure.mirror.link.SourceLinks;
 import io.dure.rpc.NodeStatus;
 import io.dure.runtime.loop.Loop;
+import io.dure.runtime.storage.FileDisk;
 import io.dure.server.config.Config;
 import io.dure.share.ShareFeature;
-import java.io.File;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -38,6 +37,7 @@ final class BrokerFactory {
    */
   static BrokerAssembly create(
       Config config,
+      FileDisk disk,
       NodeCluster cluster,
       Rng rng,
       Loop home,
@@ -48,7 +48,7 @@ final class BrokerFactory {
       CertificateAuthorities authorities) {
     var environment =
         new BrokerEnvironment(
-            volume(config),
+            volume(disk),
             new LogbackLoggers(),
             audit,
             status,
@@ -63,11 +63,11 @@ final class BrokerFactory {
         cluster,
         config.startupSettings(),
         environment,
-        (broker, handlers) -> features(broker, handlers, config));
+        (broker, handlers) -> features(broker, handlers, config, disk));
   }
 
   private static List<BrokerFeature> features(
-      BrokerServices broker, ApiHandlers handlers, Config config) {
+      BrokerServices broker, ApiHandlers handlers, Config config, FileDisk disk) {
     var links =
         new SourceLinks(
             broker.memory().of(Budget.MIRROR_BUFFERS),
@@ -75,25 +75,25 @@ final class BrokerFactory {
     return List.of(
         new ShareFeature(broker, handlers),
         new MirrorFeature(broker, handlers, links),
-        new BackupFeature(broker, handlers, new BackupSettings(config::getOrDefault)));
+        new BackupFeature(
+            broker, handlers, new BackupSettings(config::getOrDefault), disk.directory()));
   }
 
-  private static DataVolume volume(Config config) {
-    var directory = new File(config.get(NodeKeys.LOG_DIRS)).getAbsoluteFile();
+  private static DataVolume volume(FileDisk disk) {
     return new DataVolume() {
       @Override
       public String path() {
-        return directory.getPath();
+        return disk.path();
       }
 
       @Override
       public long totalBytes() {
-        return directory.getTotalSpace();
+        return disk.totalBytes();
       }
 
       @Override
       public long usableBytes() {
-        return directory.getUsableSpace();
+        return disk.usableBytes();
       }
     };
   }

@@ -19,6 +19,7 @@ import io.dure.net.tls.Tls;
 import io.dure.net.tls.TlsSettings.ClientAuth;
 import io.dure.runtime.Node;
 import io.dure.runtime.peer.RequestHandlers;
+import io.dure.runtime.storage.FileDisk;
 import io.dure.server.config.Config;
 import io.dure.server.console.CheckupRequests;
 import io.dure.server.console.ConsoleRpcClient;
@@ -28,7 +29,6 @@ import io.dure.server.console.InProcessRecordReader;
 import io.dure.server.console.InProcessRecords;
 import io.dure.server.console.NodeAccounts;
 import io.dure.server.listener.ServerListeners;
-import java.io.File;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -55,6 +55,7 @@ final class NodeConsole {
    */
   NodeConsole(
       Config config,
+      FileDisk disk,
       NodeId self,
       NodeThreads threads,
       PeerLinks peers,
@@ -77,7 +78,7 @@ final class NodeConsole {
             LogSetup::droppedLines,
             peers,
             rpcClient,
-            new File(config.get(NodeKeys.LOG_DIRS)).getAbsoluteFile(),
+            disk,
             tls,
             new NodeView.Security(
                 config.get(SecurityKeys.SECURE),

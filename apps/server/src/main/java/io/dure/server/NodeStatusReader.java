@@ -9,9 +9,9 @@ import io.dure.rpc.CompactionBacklog;
 import io.dure.rpc.NodeStatus;
 import io.dure.runtime.Node;
 import io.dure.runtime.partition.api.Partitions;
+import io.dure.runtime.storage.FileDisk;
 import io.dure.share.ShareFeature;
 import io.dure.text.Version;
-import java.io.File;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 record NodeStatusReader(
     Node node,
     Supplier<Optional<BrokerAssembly>> broker,
-    File dataDirectory,
+    FileDisk dataDirectory,
     List<String> openAddresses,
     Optional<Tls> tls,
     PeerLinks peers,
@@ -75,9 +75,9 @@ record NodeStatusReader(
         Optional.of(wallMs),
         Optional.of(
             new NodeStatus.Disk(
-                dataDirectory.getPath(),
-                dataDirectory.getTotalSpace(),
-                dataDirectory.getUsableSpace(),
+                dataDirectory.path(),
+                dataDirectory.totalBytes(),
+                dataDirectory.usableBytes(),
                 node.diskIsLow())),
         failed,
         flushP99Ms.get(),

@@ -122,6 +122,11 @@ final class RecoverMetadata {
     }
     try (FileDisk disk = FileDisk.open(Path.of(directory))) {
       recover(disk);
+      Optional<String> displacement = disk.directory().displacement();
+      if (displacement.isPresent()) {
+        throw new ConfigException(
+            displacement.get() + ". The output above applies only to the locked directory");
+      }
       return OK;
     } catch (ConfigException | DiskException e) {
       errors.println("dure: " + e.getMessage());
@@ -163,13 +168,13 @@ final class RecoverMetadata {
 
   private void recover(FileDisk disk) throws ConfigException {
     MetaProperties meta =
-        DataDirectory.owner(disk, disk.root().toString())
+        DataDirectory.owner(disk, disk.path())
             .filter(owner -> owner.cluster().isPresent())
             .orElseThrow(() ->
                 new ConfigException(
                     ("the data directory %s contains no cluster metadata; specify a broker's"
                             + " data directory with --data")
-                        .formatted(disk.root())));
+                        .formatted(disk.path())));
     Found found = MetadataRecovery.inspect(disk, meta.voters());
     var commandOutput = new CommandOutput(out, json);
     show(disk, meta, found, commandOutput);
@@ -186,7 +191,7 @@ final class RecoverMetadata {
       FileDisk disk, MetaProperties meta, Found found, CommandOutput commandOutput) {
     commandOutput.line(
         "broker %d of cluster %s, data directory %s",
-        meta.node().value(), ClusterIds.text(meta.cluster().orElseThrow()), disk.root());
+        meta.node().value(), ClusterIds.text(meta.cluster().orElseThrow()), disk.path());
     commandOutput.line(
         "metadata: epoch %d, end offset %d%s; %d brokers, %d topics; voters %s",
         found.epoch(),
@@ -207,7 +212,7 @@ final class RecoverMetadata {
     commandOutput
         .fact("node", meta.node().value())
         .fact("cluster", meta.cluster().orElseThrow())
-        .fact("folder", disk.root())
+        .fact("folder", disk.path())
         .fact("epoch", found.epoch())
         .fact("end", found.end())
         .fact("brokers", found.image().brokers().size())
@@ -233,7 +238,8 @@ final class RecoverMetadata {
   private void checkSetAsideLog(FileDisk disk, Found found, CommandOutput commandOutput)
       throws ConfigException {
     Optional<Path> setAside =
-        StrayDirectories.newestOf(disk, PartitionDirectories.METADATA).map(disk.root()::resolve);
+        StrayDirectories.newestOf(disk, PartitionDirectories.METADATA)
+            .map(disk.directory().path()::resolve);
     if (found.end() > 0 || setAside.isEmpty()) {
       return;
     }
@@ -242,7 +248,8 @@ final class RecoverMetadata {
                 + " topics. To use its intact part, delete the directory %s, give the moved"
                 + " directory that name, and repeat this command before you start the broker. To"
                 + " continue without it, move it out of the data directory")
-            .formatted(setAside.get(), disk.root().resolve(PartitionDirectories.METADATA));
+            .formatted(
+                setAside.get(), disk.directory().path().resolve(PartitionDirectories.METADATA));
     if (confirmed) {
       throw new ConfigException(advice);
     }

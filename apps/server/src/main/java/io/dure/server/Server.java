@@ -34,6 +34,7 @@ import io.dure.server.bootstrap.OnlyVoterCheck;
 import io.dure.server.config.Config;
 import io.dure.server.directory.AuditFile;
 import io.dure.server.directory.CompressionLibraries;
+import io.dure.server.directory.DirectoryWatch;
 import io.dure.server.directory.DivergedMarker;
 import io.dure.server.directory.LocalClusterData;
 import io.dure.server.directory.MetaProperties;
@@ -43,7 +44,6 @@ import io.dure.server.listener.ListenerStores;
 import io.dure.server.listener.NodeUsers;
 import io.dure.server.listener.ServerListeners;
 import io.dure.wire.PeerHello;
-import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -120,6 +120,7 @@ final class Server {
   private volatile Optional<Node> node = Optional.empty();
   private volatile Optional<BrokerAssembly> broker = Optional.empty();
   private Optional<NodeClient> client = Optional.empty();
+  private volatile Optional<String> stopReason = Optional.empty();
   private boolean open;
   private boolean serving;
 
@@ -136,13 +137,14 @@ final class Server {
     Path data = Path.of(config.get(NodeKeys.LOG_DIRS));
     LocalClusterData.warning(data).ifPresent(log::warn);
     disk = FileDisk.open(data);
-    DivergedMarker.rejectIfPresent(disk, disk.root().toString());
+    DirectoryWatch.start(disk.directory(), this::onDirectoryDisplaced);
+    DivergedMarker.rejectIfPresent(disk, disk.path());
     security = ServerSecurity.open(config, disk, clock);
     listeners = new ServerListeners(config, new NodeUsers(() -> node), clock);
     var process = new UUID(rng.nextLong(), rng.nextLong());
     unprotectedAddresses = listeners.unprotectedAddresses(config.authorizer().isPresent());
-    identity = new NodeIdentity(config, disk, disk.root().toString(), process, listeners.brokers());
-    CompressionLibraries.load(disk.root());
+    identity = new NodeIdentity(config, disk, disk.path(), process, listeners.brokers());
+    CompressionLibraries.load(disk.directory());
     threads = new NodeThreads(config.sizing(), disk, clock, fatalErrors);
     watchdog = new Watchdog(listeners::disconnectClients, fatalErrors);
     peerEvents = new PeerEventForwarder(identity, clock, new Handshakes(), security::handleJoin);
@@ -159,6 +161,7 @@ final class Server {
     console =
         new NodeConsole(
             config,
+            disk,
             identity.node(),
             threads,
             peers,
@@ -213,7 +216,18 @@ final class Server {
                 peers::close,
                 threads::close,
                 disk::close))
-        .run();
+        .run(stopReason);
+  }
+
+  /** The locked directory is still usable, so a running node shuts down as it does on SIGTERM. */
+  private void onDirectoryDisplaced(String reason) {
+    if (node.isEmpty()) {
+      LogSetup.haltWith(reason);
+    } else {
+      log.error("stopping the broker: {}", reason);
+      stopReason = Optional.of(reason);
+      System.exit(1);
+    }
   }
 
   private void post(Task task) {
@@ -238,7 +252,7 @@ final class Server {
         onlyVoterCheck.onOutdated();
         if (starter.hasDiverged()) {
           DivergedMarker.write(disk);
-          DivergedMarker.rejectIfPresent(disk, disk.root().toString());
+          DivergedMarker.rejectIfPresent(disk, disk.path());
         }
       });
     }
@@ -347,7 +361,7 @@ final class Server {
         new NodeStatusReader(
             fresh,
             () -> broker,
-            new File(config.get(NodeKeys.LOG_DIRS)).getAbsoluteFile(),
+            disk,
             unprotectedAddresses,
             listeners.tls(),
             peers,
@@ -357,6 +371,7 @@ final class Server {
     BrokerAssembly assembly =
         BrokerFactory.create(
             config,
+            disk,
             cluster,
             rng,
             home,

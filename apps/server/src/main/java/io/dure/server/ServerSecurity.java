@@ -11,6 +11,7 @@ import io.dure.broker.request.JoinTokens;
 import io.dure.config.ConfigException;
 import io.dure.config.SecurityKeys;
 import io.dure.net.tls.TlsSettings;
+import io.dure.pki.SecurityDirectory;
 import io.dure.rpc.PeerRequest;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.runtime.storage.FileDisk;
@@ -60,13 +61,19 @@ public final class ServerSecurity {
   public static ServerSecurity open(Config config, FileDisk disk, Clock clock)
       throws ConfigException, InterruptedException {
     if (!config.get(SecurityKeys.SECURE)) {
+      // The settings were derived from the directory before it was locked.
+      if (SecurityDirectory.in(disk.directory().access()).exists()) {
+        throw new ConfigException(
+            "the data directory %s was replaced with a secure one during startup; start the broker again"
+                .formatted(disk.path()));
+      }
       return new ServerSecurity(config, Optional.empty());
     }
     SecureSettings.requireTls(config);
-    Optional<MetaProperties> owner = DataDirectory.owner(disk, disk.root().toString());
+    Optional<MetaProperties> owner = DataDirectory.owner(disk, disk.path());
     NodeSecurity security =
         NodeSecurity.open(
-            disk.root(),
+            disk.directory(),
             SecureSettings.token(config),
             Membership.tokenAddresses(config, owner),
             owner.isEmpty(),

@@ -32,8 +32,12 @@ final class Shutdown {
     this.closeActions = List.copyOf(closeActions);
   }
 
-  /** Terminates the process, with status 0 if the node was closed in time. */
-  void run() {
+  /**
+   * Terminates the process, with status 0 if it was asked to stop and the node was closed in time.
+   *
+   * @param failure the reason why the broker stops by itself
+   */
+  void run(Optional<String> failure) {
     handOver();
     fatalErrors.ignore();
     boolean clean = close();
@@ -42,6 +46,7 @@ final class Shutdown {
     } else {
       log.warn("shutdown did not complete within {} ms", CLOSE_TIMEOUT_MS);
     }
+    failure.ifPresent(LogSetup::haltWith);
     LogSetup.halt(clean ? 0 : 1);
   }
 

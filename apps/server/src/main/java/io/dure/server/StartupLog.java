@@ -34,7 +34,7 @@ record StartupLog(
         "starting broker {} at {} with data directory {}",
         identity.node().value(),
         identity.address(),
-        disk.root());
+        disk.path());
     log.info("{}", config.sizing().summary());
     config.sizing().warning().ifPresent(warning -> log.warn("{}", warning));
     config.notices().forEach(notice -> log.warn("{}", notice));
@@ -81,7 +81,7 @@ record StartupLog(
           ("the metadata in %s is damaged and no other broker has a replica; restore the data"
                   + " directory from a backup, or inspect the remaining metadata with: dure"
                   + " recover-metadata --data %s")
-              .formatted(disk.root(), disk.root()));
+              .formatted(disk.path(), disk.path()));
     }
   }
 }

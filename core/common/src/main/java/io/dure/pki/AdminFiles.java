@@ -22,10 +22,14 @@ public record AdminFiles(String bootstrap, String password, String caCertificate
   public static final String PROPERTIES = "admin.properties";
   public static final String ADMIN = "admin";
 
-  /** Writes the files, replacing existing ones. */
-  public void write(Path data) throws IOException {
+  /**
+   * Writes the files, replacing existing ones.
+   *
+   * @param location the path by which clients, which read the files, reach {@code data}
+   */
+  public void write(Path data, Path location) throws IOException {
     Path directory = data.resolve(DIRECTORY);
-    Path certificate = directory.resolve("ca.pem");
+    Path certificate = location.resolve(DIRECTORY).resolve("ca.pem");
     var login =
         new ClientLogin(
             bootstrap,
@@ -37,7 +41,7 @@ public record AdminFiles(String bootstrap, String password, String caCertificate
             true,
             true);
     PrivateFiles.createDirectory(directory);
-    PrivateFiles.write(certificate, caCertificate);
+    PrivateFiles.write(directory.resolve("ca.pem"), caCertificate);
     PrivateFiles.write(directory.resolve("admin.env"), login.environment(certificate));
     PrivateFiles.write(
         directory.resolve(ADMIN + KcatConfig.SUFFIX), KcatConfig.of(login, certificate));

@@ -18,7 +18,7 @@ import io.dure.broker.BrokerFeature;
 import io.dure.broker.BrokerServices;
 import io.dure.broker.operation.Operations;
 import io.dure.runtime.peer.RequestHandlers;
-import java.nio.file.Path;
+import io.dure.runtime.storage.PinnedDirectory;
 
 /** Assembles backups and restores on one broker. */
 public final class BackupFeature implements BrokerFeature {
@@ -26,14 +26,15 @@ public final class BackupFeature implements BrokerFeature {
   private final BackupAdminRequests admin;
   private final SettingsReport report;
 
-  public BackupFeature(BrokerServices broker, ApiHandlers handlers, BackupSettings settings) {
+  public BackupFeature(
+      BrokerServices broker, ApiHandlers handlers, BackupSettings settings, PinnedDirectory data) {
     this(
         broker,
         handlers,
         settings,
         new Stores(settings),
         new StoreThreads(),
-        new UnlinkedFiles(Path.of(broker.volume().path()), broker.volume()::usableBytes));
+        new UnlinkedFiles(data, broker.volume()::usableBytes));
   }
 
   public BackupFeature(

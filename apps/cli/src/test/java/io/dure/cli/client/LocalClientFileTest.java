@@ -32,7 +32,7 @@ class LocalClientFileTest {
 
   private void write(String name, String bootstrap) throws IOException {
     new AdminFiles(bootstrap, "secret", "a certificate")
-        .write(Files.createDirectories(directory.resolve(name)));
+        .write(Files.createDirectories(directory.resolve(name)), directory.resolve(name));
   }
 
   private Path file(String name) {

@@ -29,9 +29,9 @@ import io.dure.runtime.loop.EventLoop;
 import io.dure.runtime.loop.Flusher;
 import io.dure.runtime.metadata.MetadataStatus;
 import io.dure.runtime.partition.api.PartitionMetrics;
+import io.dure.runtime.storage.FileDisk;
 import io.dure.security.Acl;
 import io.dure.security.Decision;
-import java.io.File;
 import java.security.Security;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,7 +57,7 @@ public final class InProcessNodeView implements LocalNode {
   private final LongSupplier droppedLogLines;
   private final PeerLinks peers;
   private final ConsoleRpcClient consoleRpc;
-  private final File directory;
+  private final FileDisk directory;
   private final Optional<Tls> tls;
   private final Security security;
   private final Clock clock;
@@ -77,7 +77,7 @@ public final class InProcessNodeView implements LocalNode {
       LongSupplier droppedLogLines,
       PeerLinks peers,
       ConsoleRpcClient consoleRpc,
-      File directory,
+      FileDisk directory,
       Optional<Tls> tls,
       Security security,
       Clock clock) {
@@ -432,9 +432,9 @@ public final class InProcessNodeView implements LocalNode {
   @Override
   public Disk disk() {
     return new Disk(
-        directory.getPath(),
-        directory.getTotalSpace(),
-        directory.getUsableSpace(),
+        directory.path(),
+        directory.totalBytes(),
+        directory.usableBytes(),
         node.get().filter(Node::diskIsLow).isPresent());
   }
 

@@ -1,6 +1,7 @@
 package io.dure.server.directory;
 
 import io.dure.config.ConfigException;
+import io.dure.runtime.storage.PinnedDirectory;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,10 +22,10 @@ public final class CompressionLibraries {
   private CompressionLibraries() {}
 
   /** Unpacks the code in the temporary directory or, if that fails, in the data directory. */
-  public static void load(Path data) throws ConfigException {
+  public static void load(PinnedDirectory data) throws ConfigException {
     String temporary = System.getProperty("ZstdTempFolder", System.getProperty("java.io.tmpdir"));
     List<String> failures = new ArrayList<>();
-    for (Path parent : List.of(Path.of(temporary), data)) {
+    for (Path parent : List.of(Path.of(temporary), data.access())) {
       try {
         loadIn(Files.createTempDirectory(parent, ".native"));
         return;
@@ -36,7 +37,7 @@ public final class CompressionLibraries {
     throw new ConfigException(
         ("cannot load the compression libraries (%s); set -Djava.io.tmpdir in DURE_JVM_OPTS to a"
                 + " writable directory that is not mounted with noexec")
-            .formatted(String.join("; ", failures)));
+            .formatted(PinnedDirectory.withLocations(String.join("; ", failures))));
   }
 
   /** Loads zstd first, because snappy allows no second attempt. Deletes the directory. */

@@ -57,7 +57,7 @@ public record JoinAdmission(NodeSecurity security, Optional<Cluster> cluster) {
           ("join token %s cannot be verified until there is an active controller. If the"
                   + " cluster needs the joining broker for a majority, create a token for it without"
                   + " --uses on this machine: %s token --data %s")
-              .formatted(token.id(), DURE, security.data()));
+              .formatted(token.id(), DURE, security.data().path()));
     }
     if (result.isPresent() && !result.get().isDone()) {
       return rejected(token, result.get().message().orElse(""));
@@ -82,7 +82,7 @@ public record JoinAdmission(NodeSecurity security, Optional<Cluster> cluster) {
    */
   private boolean isValidWithoutController(JoinToken token) {
     return token.maxUses().isEmpty()
-        && (PendingToken.of(security.data(), token).exists()
+        && (PendingToken.of(security.data().access(), token).exists()
             || cluster.filter(JoinAdmission::isInEveryMajority).isPresent());
   }
 

@@ -117,7 +117,7 @@ public final class NodeJoinTokens implements JoinTokens {
    * available.
    */
   void recordPending() throws IOException {
-    for (PendingToken pending : PendingToken.in(security.data())) {
+    for (PendingToken pending : PendingToken.in(security.data().access())) {
       String creator =
           "local user %s on broker %d".formatted(pending.owner(), cluster.self().value());
       JoinTokenImage token = unused(pending.id(), pending.end(), pending.maxUses(), creator);

@@ -11,6 +11,7 @@ import io.dure.pki.PendingToken;
 import io.dure.pki.PrivateFiles;
 import io.dure.pki.SecurityDirectory;
 import io.dure.pki.TrustedCas;
+import io.dure.runtime.storage.PinnedDirectory;
 import io.dure.text.ErrorText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,11 +33,8 @@ import org.slf4j.LoggerFactory;
 public final class NodeSecurity {
   private static final Logger log = LoggerFactory.getLogger(NodeSecurity.class);
 
-  private final Path data;
+  private final PinnedDirectory data;
   private final Clock clock;
-
-  /** Certificate files in this directory are written only while holding this object's lock. */
-  private final SecurityDirectory directory;
 
   /**
    * The effective CAs. This node trusts all of them and presents a certificate issued by the
@@ -48,9 +46,8 @@ public final class NodeSecurity {
   private final Optional<String> firstPassword;
 
   private NodeSecurity(
-      Path data, TrustedCas authorities, Clock clock, Optional<String> firstPassword) {
+      PinnedDirectory data, TrustedCas authorities, Clock clock, Optional<String> firstPassword) {
     this.data = data;
-    this.directory = SecurityDirectory.in(data);
     this.authorities = authorities;
     this.clock = clock;
     this.firstPassword = firstPassword;
@@ -65,9 +62,13 @@ public final class NodeSecurity {
    * @param isUnused whether no node has used the data directory yet
    */
   public static NodeSecurity open(
-      Path data, Optional<JoinToken> token, List<Endpoint> members, boolean isUnused, Clock clock)
+      PinnedDirectory data,
+      Optional<JoinToken> token,
+      List<Endpoint> members,
+      boolean isUnused,
+      Clock clock)
       throws ConfigException, InterruptedException {
-    SecurityDirectory directory = SecurityDirectory.in(data);
+    SecurityDirectory directory = SecurityDirectory.in(data.access());
     try {
       Optional<String> password = Optional.empty();
       if (!directory.exists()) {
@@ -80,12 +81,12 @@ public final class NodeSecurity {
       if (isUnused) {
         directory.markAdminPasswordInitial();
       }
-      if (PrivateFiles.isOpenToOthers(data)) {
+      if (PrivateFiles.isOpenToOthers(data.access())) {
         log.warn(
             "all users of this machine can read the records and password hashes in {};"
                 + " restrict access with: chmod 700 {}",
-            data,
-            data);
+            data.path(),
+            data.path());
       }
       return new NodeSecurity(data, directory.readCas(), clock, password);
     } catch (IOException | GeneralSecurityException e) {
@@ -93,7 +94,7 @@ public final class NodeSecurity {
           ("cannot use the CA in %s: %s; all brokers of the cluster have the same ca.key and"
                   + " ca.pem, so copy them from another broker, or delete that directory and rejoin"
                   + " with a token")
-              .formatted(data.resolve(SecurityDirectory.NAME), ErrorText.of(e)));
+              .formatted(data.path().resolve(SecurityDirectory.NAME), describe(e)));
     }
   }
 
@@ -102,7 +103,7 @@ public final class NodeSecurity {
     try {
       return directory.createCa(Instant.ofEpochMilli(clock.wallMs()));
     } catch (IOException | GeneralSecurityException e) {
-      throw new ConfigException("cannot create a CA: " + ErrorText.of(e));
+      throw new ConfigException("cannot create a CA: " + describe(e));
     }
   }
 
@@ -112,14 +113,23 @@ public final class NodeSecurity {
    */
   public synchronized void renew(Collection<String> hosts) throws ConfigException {
     try {
-      if (directory.renew(hosts, now())) {
+      if (directory().renew(hosts, now())) {
         log.info("issued a new certificate for this broker with hosts {}", hosts);
       }
     } catch (IOException | GeneralSecurityException e) {
       throw new ConfigException(
           "cannot renew this broker's certificate in %s: %s"
-              .formatted(data.resolve(SecurityDirectory.NAME), ErrorText.of(e)));
+              .formatted(data.path().resolve(SecurityDirectory.NAME), describe(e)));
     }
+  }
+
+  /** Certificate files in this directory are written only while holding this object's lock. */
+  private SecurityDirectory directory() {
+    return SecurityDirectory.in(data.access());
+  }
+
+  static String describe(Exception e) {
+    return PinnedDirectory.withLocations(ErrorText.of(e));
   }
 
   // ---- CA rotation
@@ -147,12 +157,12 @@ public final class NodeSecurity {
               .formatted(authorities.trusted(), next.trusted()));
     }
     try {
-      directory.store(next);
-      directory.renew(hosts, now());
+      directory().store(next);
+      directory().renew(hosts, now());
       certificates.reload();
     } catch (IOException | GeneralSecurityException e) {
       log.error("cannot change the CAs", e);
-      return Optional.of("it cannot change its CAs: " + ErrorText.of(e));
+      return Optional.of("it cannot change its CAs: " + describe(e));
     }
     if (!authorities.equals(next)) {
       log.info(
@@ -171,18 +181,18 @@ public final class NodeSecurity {
    */
   private void trustInClientFiles() {
     try {
-      AdminFiles.trust(data, authorities.certificatePem());
+      AdminFiles.trust(data.access(), authorities.certificatePem());
     } catch (IOException | GeneralSecurityException e) {
       log.warn(
           "cannot update the certificates in the client files in {}: {}",
-          data.resolve(AdminFiles.DIRECTORY),
-          ErrorText.of(e));
+          data.path().resolve(AdminFiles.DIRECTORY),
+          describe(e));
     }
   }
 
   // ---- tokens
 
-  Path data() {
+  PinnedDirectory data() {
     return data;
   }
 
@@ -202,9 +212,9 @@ public final class NodeSecurity {
   private String firstToken() throws ConfigException {
     JoinToken token = joinToken(JoinToken.DEFAULT_LIFETIME, OptionalInt.empty());
     try {
-      PendingToken.of(data, token).store();
+      PendingToken.of(data.access(), token).store();
     } catch (IOException e) {
-      throw new ConfigException("cannot write to %s: %s".formatted(data, ErrorText.of(e)));
+      throw new ConfigException("cannot write to %s: %s".formatted(data.path(), describe(e)));
     }
     return token.text();
   }
@@ -221,25 +231,25 @@ public final class NodeSecurity {
       if (initialRejection.isPresent()) {
         return initialRejection;
       }
-      Optional<String> password = directory.pendingAdminPassword();
+      Optional<String> password = directory().pendingAdminPassword();
       if (password.isEmpty()) {
         return Optional.empty();
       }
       Optional<String> rejection = admin.setPassword(password.get());
       if (rejection.isEmpty()) {
         writeClientFiles(admin, password.get());
-        directory.deleteAdminPassword(password.get());
+        directory().deleteAdminPassword(password.get());
         log.info("changed the password of user {}", AdminFiles.ADMIN);
       }
       return rejection;
     } catch (IOException | GeneralSecurityException e) {
-      throw new ConfigException("cannot write the admin client files: " + ErrorText.of(e));
+      throw new ConfigException("cannot write the admin client files: " + describe(e));
     }
   }
 
   private Optional<String> setInitialPassword(AdminAccount admin)
       throws IOException, GeneralSecurityException {
-    Optional<String> password = directory.initialAdminPassword();
+    Optional<String> password = directory().initialAdminPassword();
     if (password.isEmpty()) {
       return Optional.empty();
     }
@@ -254,15 +264,16 @@ public final class NodeSecurity {
           "discarding the initial password of user admin because the cluster already has a"
               + " different one; for new client files, run {} user password admin --data {}",
           DURE,
-          data);
+          data.path());
     }
-    directory.deleteInitialAdminPassword();
+    directory().deleteInitialAdminPassword();
     return Optional.empty();
   }
 
   private synchronized void writeClientFiles(AdminAccount admin, String password)
       throws IOException, GeneralSecurityException {
-    new AdminFiles(admin.bootstrap(), password, authorities.certificatePem()).write(data);
+    new AdminFiles(admin.bootstrap(), password, authorities.certificatePem())
+        .write(data.access(), data.path());
   }
 
   /**
@@ -276,13 +287,13 @@ public final class NodeSecurity {
     if (firstPassword.isEmpty()) {
       return List.of();
     }
-    Path files = data.resolve(AdminFiles.DIRECTORY);
+    Path files = data.path().resolve(AdminFiles.DIRECTORY);
     var lines = new ArrayList<String>();
     if (isTerminal) {
       lines.add("  admin password  " + firstPassword.get() + "  (shown once)");
       lines.add("  join token      " + firstToken() + "  (valid for 30 minutes)");
     } else {
-      lines.add("  join token      " + DURE + " token --data " + data);
+      lines.add("  join token      " + DURE + " token --data " + data.path());
     }
     lines.add("  client files    " + files + ": admin.properties, admin.env, admin.kcat, ca.pem");
     return lines;

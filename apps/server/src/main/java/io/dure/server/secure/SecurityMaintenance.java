@@ -1,7 +1,6 @@
 package io.dure.server.secure;
 
 import io.dure.config.ConfigException;
-import io.dure.text.ErrorText;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.function.Supplier;
@@ -101,7 +100,7 @@ public final class SecurityMaintenance {
     try {
       tokens.recordPending();
     } catch (IOException | RuntimeException e) {
-      failure = ErrorText.of(e);
+      failure = NodeSecurity.describe(e);
     }
     if (!failure.isEmpty() && !failure.equals(lastTokenFailure)) {
       log.warn("cannot report the join tokens in the data directory: {}", failure);

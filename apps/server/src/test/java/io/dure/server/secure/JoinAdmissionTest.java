@@ -18,6 +18,7 @@ import io.dure.rpc.AdminRequest.ListJoinTokens;
 import io.dure.rpc.AdminRequest.RevokeJoinToken;
 import io.dure.runtime.loop.SystemClock;
 import io.dure.runtime.loop.SystemRng;
+import io.dure.runtime.storage.PinnedDirectory;
 import io.dure.wire.JoinRequest.Response;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -43,7 +44,9 @@ class JoinAdmissionTest {
   @BeforeEach
   void start() throws Exception {
     voters(3);
-    security = NodeSecurity.open(data, Optional.empty(), List.of(), true, new SystemClock());
+    security =
+        NodeSecurity.open(
+            PinnedDirectory.open(data), Optional.empty(), List.of(), true, new SystemClock());
     tokens = new NodeJoinTokens(security, cluster, cluster.audit.audit());
   }
 

@@ -135,7 +135,7 @@ class RingWritesTest {
     ByteBuffer unmapped = MemorySegment.ofAddress(BLOCK).reinterpret(BLOCK).asByteBuffer();
     assertThatThrownBy(file.write(0, List.of(unmapped), ended::incrementAndGet)::await)
         .isInstanceOf(DiskException.class)
-        .hasMessageStartingWith("cannot write to " + disk.resolve("a"));
+        .hasMessageStartingWith("cannot write to " + disk.path() + "/a");
   }
 
   @Test

@@ -38,7 +38,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A data directory on a real file system. File names cannot escape the directory, and a lock file
- * excludes other processes while it is open. Thread-safe.
+ * excludes other processes while it is open. Every operation reaches the directory that was locked,
+ * whatever its path names later. Thread-safe.
  */
 public final class FileDisk implements Disk, AutoCloseable {
   private static final String LOCK_NAME = ".lock";
@@ -46,7 +47,7 @@ public final class FileDisk implements Disk, AutoCloseable {
 
   private static final int DEFAULT_BLOCK_BYTES = 4_096;
 
-  private final Path root;
+  private final PinnedDirectory directory;
   private final FileNames fileNames;
   private final FileChannel lockChannel;
   private final FileLock lock;
@@ -56,8 +57,10 @@ public final class FileDisk implements Disk, AutoCloseable {
   private volatile int blockBytes;
   private Optional<Boolean> directWrites = Optional.empty();
 
-  private FileDisk(Path root, FileChannel lockChannel, FileLock lock) throws IOException {
-    this.root = root;
+  private FileDisk(PinnedDirectory directory, FileChannel lockChannel, FileLock lock)
+      throws IOException {
+    Path root = directory.access();
+    this.directory = directory;
     this.volumeId = VolumeIds.of(root);
     this.fileNames = FileNames.of(root, LOCK_NAME);
     this.reservedDescriptors = new ReservedFileDescriptors(root);
@@ -75,19 +78,38 @@ public final class FileDisk implements Disk, AutoCloseable {
     Path root = directory.toAbsolutePath().normalize();
     try {
       createDurably(root, ownerOnly(root));
+      return lock(PinnedDirectory.open(root));
+    } catch (IOException rejected) {
+      throw unusable(root, rejected);
+    }
+  }
+
+  /** Closes the directory if it cannot be locked. */
+  private static FileDisk lock(PinnedDirectory directory) throws IOException {
+    try {
+      Path root = directory.access();
       FileChannel channel =
           FileChannel.open(
               root.resolve(LOCK_NAME), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-      FileLock lock = lock(root, channel);
+      FileLock lock = lock(directory.path(), channel);
       WritesLock.awaitRelease(root);
-      return new FileDisk(root, channel, lock);
+      return new FileDisk(directory, channel, lock);
     } catch (IOException rejected) {
-      throw new DiskException(
-          ("cannot use the data directory %s: %s; fix the problem or choose another directory"
-                  + " with --data")
-              .formatted(root, reason(rejected, root)),
-          rejected);
+      DiskException unusable = unusable(directory.path(), rejected);
+      directory.close();
+      throw unusable;
+    } catch (DiskException inUse) {
+      directory.close();
+      throw inUse;
     }
+  }
+
+  private static DiskException unusable(Path root, IOException cause) {
+    return new DiskException(
+        ("cannot use the data directory %s: %s; fix the problem or choose another directory"
+                + " with --data")
+            .formatted(root, reason(cause, root)),
+        cause);
   }
 
   /**
@@ -198,7 +220,8 @@ public final class FileDisk implements Disk, AutoCloseable {
   @Override
   public synchronized OptionalInt directBlockBytes() {
     if (directWrites.isEmpty()) {
-      directWrites = Optional.of(DirectFile.isWritable(root.resolve(PROBE_NAME), blockBytes()));
+      directWrites =
+          Optional.of(DirectFile.isWritable(directory.access().resolve(PROBE_NAME), blockBytes()));
     }
     return directWrites.get() ? OptionalInt.of(blockBytes()) : OptionalInt.empty();
   }
@@ -234,7 +257,7 @@ public final class FileDisk implements Disk, AutoCloseable {
    */
   private int blockBytes() {
     if (blockBytes == 0) {
-      blockBytes = blockBytesOf(root);
+      blockBytes = blockBytesOf(directory.access());
     }
     return blockBytes;
   }
@@ -322,11 +345,12 @@ public final class FileDisk implements Disk, AutoCloseable {
   @SuppressWarnings("StreamResourceLeak") // closed below
   public List<String> list(String directory) {
     Path path = resolve(directory);
+    boolean isRoot = path.equals(resolve(""));
     List<String> names = new ArrayList<>();
     try (DirectoryStream<Path> children = withDescriptor(() -> Files.newDirectoryStream(path))) {
       for (Path child : children) {
         String name = child.getFileName().toString();
-        if (!path.equals(root)
+        if (!isRoot
             || !(name.equals(LOCK_NAME)
                 || name.equals(WritesLock.NAME)
                 || name.equals(PROBE_NAME)
@@ -367,8 +391,8 @@ public final class FileDisk implements Disk, AutoCloseable {
   @Override
   public void delete(String name) {
     Path path = resolve(name);
-    if (path.equals(root)) {
-      throw new DiskException("cannot delete the data directory " + root + " itself");
+    if (path.equals(resolve(""))) {
+      throw new DiskException("cannot delete the data directory " + directory.path() + " itself");
     }
     delete(path);
   }
@@ -401,7 +425,7 @@ public final class FileDisk implements Disk, AutoCloseable {
 
   @Override
   public void writeBack() {
-    LinuxCalls.IF_SUPPORTED.ifPresent(linux -> linux.syncFileSystem(root));
+    LinuxCalls.IF_SUPPORTED.ifPresent(linux -> linux.syncFileSystem(directory.access()));
   }
 
   /**
@@ -420,16 +444,23 @@ public final class FileDisk implements Disk, AutoCloseable {
 
   @Override
   public long usableBytes() {
-    return root.toFile().getUsableSpace(); // one system call; a FileStore reads all mounts
+    // One system call; a FileStore reads all mounts.
+    return directory.access().toFile().getUsableSpace();
   }
 
   @Override
   public long totalBytes() {
-    return root.toFile().getTotalSpace();
+    return directory.access().toFile().getTotalSpace();
   }
 
-  public Path root() {
-    return root;
+  /** Returns the locked directory, for the files that are not accessed through this class. */
+  public PinnedDirectory directory() {
+    return directory;
+  }
+
+  /** Returns the directory's absolute path, for messages. */
+  public String path() {
+    return directory.path().toString();
   }
 
   /** Releases the lock on the directory. Open files stay open. */
@@ -439,13 +470,15 @@ public final class FileDisk implements Disk, AutoCloseable {
       reservedDescriptors.close();
       lock.release();
       lockChannel.close();
+      directory.close();
     } catch (IOException rejected) {
-      throw failed("unlock", root, rejected);
+      throw failed("unlock", directory.path(), rejected);
     }
   }
 
-  /** Returns the path of a file, which must be inside the data directory. */
+  /** Returns the path by which this process accesses a file of the data directory. */
   public Path resolve(String name) {
+    Path root = directory.access();
     try {
       Path path = root.resolve(fileNames.toStored(name)).normalize();
       if (path.startsWith(root)
@@ -456,6 +489,6 @@ public final class FileDisk implements Disk, AutoCloseable {
     } catch (InvalidPathException invalid) {
       throw new DiskException("invalid file name: " + name, invalid);
     }
-    throw new DiskException("the file name " + name + " is outside the data directory " + root);
+    throw new DiskException("the file name " + name + " is outside the data directory " + path());
   }
 }

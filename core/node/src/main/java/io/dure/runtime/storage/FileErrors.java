@@ -31,8 +31,9 @@ public final class FileErrors {
   }
 
   static DiskException failed(String what, Path path, IOException cause) {
+    String file = PinnedDirectory.withLocations(path.toString());
     return new DiskException(
-        "cannot " + what + " " + path + ": " + reason(cause, path), cause, kind(cause));
+        "cannot " + what + " " + file + ": " + reason(cause, path), cause, kind(cause));
   }
 
   private static DiskException.Kind kind(IOException cause) {
@@ -45,7 +46,7 @@ public final class FileErrors {
   }
 
   static String reason(IOException cause, Path path) {
-    String message = describe(cause);
+    String message = PinnedDirectory.withLocations(describe(cause));
     if (ERRORS.isOutOfFiles(cause)) {
       return message + "; raise the open file limit (ulimit -n)";
     }

@@ -69,7 +69,8 @@ record OpenFile(String name, Path path, FileChannel channel) implements DiskFile
       return FileSink.transfer(channel, position, count, target);
     } catch (IOException rejected) {
       throw new UncheckedIOException(
-          "cannot send " + path + ": " + rejected.getMessage(), rejected);
+          PinnedDirectory.withLocations("cannot send " + path + ": " + rejected.getMessage()),
+          rejected);
     }
   }
 

@@ -26,7 +26,7 @@ public final class WritesLock {
     try {
       return Optional.of(Files.write(root.resolve(NAME), new byte[0]));
     } catch (IOException e) {
-      LOG.warn("cannot create {} in {}: {}", NAME, root, e.getMessage());
+      LOG.warn("{}", FileErrors.failed("create", root.resolve(NAME), e).getMessage());
       return Optional.empty();
     }
   }
@@ -37,7 +37,9 @@ public final class WritesLock {
     if (Files.exists(file)) {
       try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
         if (channel.tryLock() == null) {
-          LOG.warn("waiting for the disk to complete the previous broker's writes to {}", root);
+          LOG.warn(
+              "waiting for the disk to complete the previous broker's writes to {}",
+              PinnedDirectory.withLocations(root.toString()));
           channel.lock().release();
         }
       }

@@ -68,7 +68,7 @@ public final class RingWrites implements AsyncWrites, IoSource {
         LinuxCalls.IF_SUPPORTED
             .filter(_ -> event.isPresent())
             .flatMap(linux ->
-                WritesLock.create(disk.root())
+                WritesLock.create(disk.directory().access())
                     .flatMap(lock -> Ring.open(linux, event.getAsInt(), lock)));
     if (opened.isPresent()) {
       LOG.info("direct writes use io_uring");

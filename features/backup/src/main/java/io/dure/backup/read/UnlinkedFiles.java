@@ -2,13 +2,13 @@ package io.dure.backup.read;
 
 import io.dure.base.DiskException;
 import io.dure.base.FileSink;
+import io.dure.runtime.storage.PinnedDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
-import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.UUID;
 import java.util.function.Function;
@@ -20,7 +20,8 @@ import java.util.function.LongSupplier;
  *
  * @param usableBytes the free space of the directory's file system
  */
-public record UnlinkedFiles(Path directory, LongSupplier usableBytes) implements ScratchFiles {
+public record UnlinkedFiles(PinnedDirectory directory, LongSupplier usableBytes)
+    implements ScratchFiles {
   private static final long MIN_BYTES = 1 << 20;
   private static final long MAX_BYTES = 256 << 20;
   private static final String NAME = "a temporary file for records from the backup";
@@ -36,7 +37,7 @@ public record UnlinkedFiles(Path directory, LongSupplier usableBytes) implements
     try {
       return new Unlinked(
           FileChannel.open(
-              directory.resolve(".download-" + UUID.randomUUID()),
+              directory.access().resolve(".download-" + UUID.randomUUID()),
               StandardOpenOption.CREATE_NEW,
               StandardOpenOption.READ,
               StandardOpenOption.WRITE,
@@ -47,7 +48,8 @@ public record UnlinkedFiles(Path directory, LongSupplier usableBytes) implements
   }
 
   private static DiskException failed(String verb, IOException e) {
-    return new DiskException("cannot " + verb + " " + NAME + ": " + e, e);
+    return new DiskException(
+        "cannot " + verb + " " + NAME + ": " + PinnedDirectory.withLocations(e.toString()), e);
   }
 
   private record Unlinked(FileChannel channel) implements File {

@@ -5,20 +5,35 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.DiskException;
 import io.dure.base.FileSink;
+import io.dure.runtime.storage.PinnedDirectory;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class UnlinkedFilesTest {
   @TempDir Path directory;
+  private PinnedDirectory data;
+
+  @BeforeEach
+  void open() throws IOException {
+    data = PinnedDirectory.open(directory);
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    data.close();
+  }
 
   @Test
   void fileHasNoNameAndKeepsTheChangesOfAView() {
-    ScratchFiles.File file = new UnlinkedFiles(directory, () -> 0).create();
+    ScratchFiles.File file = new UnlinkedFiles(data, () -> 0).create();
     file.write(0, ByteBuffer.wrap(new byte[] {1, 2, 3}));
 
     int size = file.view(bytes -> bytes.put(1, (byte) 9).limit());
@@ -55,7 +70,7 @@ class UnlinkedFilesTest {
           @Override
           public void close() {}
         };
-    try (ScratchFiles.File file = new UnlinkedFiles(directory, () -> 0).create()) {
+    try (ScratchFiles.File file = new UnlinkedFiles(data, () -> 0).create()) {
       file.write(0, ByteBuffer.allocate(3));
 
       assertThat(file.transferTo(0, 3, connection)).isEqualTo(3);
@@ -64,7 +79,7 @@ class UnlinkedFilesTest {
 
   @Test
   void limitLeavesANearlyFullDiskToTheLogs() {
-    assertThat(new UnlinkedFiles(directory, () -> 80 << 20).limitBytes()).isEqualTo(10 << 20);
-    assertThat(new UnlinkedFiles(directory, () -> 1L << 40).limitBytes()).isEqualTo(256 << 20);
+    assertThat(new UnlinkedFiles(data, () -> 80 << 20).limitBytes()).isEqualTo(10 << 20);
+    assertThat(new UnlinkedFiles(data, () -> 1L << 40).limitBytes()).isEqualTo(256 << 20);
   }
 }
