@@ -60,6 +60,13 @@ public interface Disk {
    */
   long changeTimeNs(String name);
 
+  /**
+   * Returns a value that identifies an existing file, and that a copy of the file does not have.
+   * Unlike {@link #changeTimeNs}, it survives a change of the owner or mode, provided that the file
+   * system stores creation times.
+   */
+  long fileId(String name);
+
   /** Returns when the content of an existing file last changed, in milliseconds since 1970. */
   long modifiedMs(String name);
 

@@ -36,6 +36,7 @@ public final class SimDisk implements Disk {
   private final SimFileSystem system = new SimFileSystem(names);
   private long volumeId;
   private int powerLosses;
+  private int ownerChanges;
   private boolean outOfFiles;
   private OptionalInt segmentDescriptors = OptionalInt.empty();
   private Optional<String> directoryWithoutNewFiles = Optional.empty();
@@ -351,11 +352,23 @@ public final class SimDisk implements Disk {
     names.inode(name).modifiedMs = OptionalLong.of(wallMs);
   }
 
-  /** Models only that a restored file has a later time than its original. */
+  /** Changes the attributes of all files, as {@code chown -R} does. */
+  public void changeOwner() {
+    ownerChanges++;
+  }
+
+  /** Models only that a restore and a change of the owner result in a later time. */
   @Override
   public long changeTimeNs(String name) {
     system.countOperation(name);
-    return names.inode(name).isRestored() ? 1 : 0;
+    return ownerChanges + (names.inode(name).isRestored() ? 1 : 0);
+  }
+
+  /** Models only that a restored file differs from its original. */
+  @Override
+  public long fileId(String name) {
+    system.countOperation(name);
+    return names.inode(name).isRestored() ? -2 : -1;
   }
 
   @Override

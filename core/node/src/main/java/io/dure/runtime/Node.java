@@ -10,6 +10,7 @@ import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.ControllerSettings;
 import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.quorum.QuorumSettings;
@@ -296,6 +297,9 @@ public final class Node {
   private void onPublished(ClusterImage image) {
     if (image.level(Feature.STORAGE_VERSION) >= 1 && !states.isUpgradeRequested()) {
       storageUpgradeGate.execute(states::upgrade);
+    }
+    if (FeatureLevel.RELEASE_0_5.isReached(image)) {
+      states.markShutdownByFileId();
     }
     images.publish(image);
   }

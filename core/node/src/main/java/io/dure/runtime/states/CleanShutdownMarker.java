@@ -12,30 +12,32 @@ import java.util.zip.CRC32C;
  * The {@code clean-shutdown} file, which is written as the last step of a clean shutdown and
  * removed at the next startup. Earlier releases leave it in place, but every process rewrites
  * {@code replica-states}, so the marker is valid only while that file is unchanged. This includes
- * its change time: other processes may have run after a backup of the directory was taken, so a
+ * its identity: other processes may have run after a backup of the directory was taken, so a
  * restored directory is not considered cleanly shut down. All methods block.
  *
  * @param process the process that closed the data directory
  * @param statesBytes the length of {@code replica-states} at that time
  * @param statesChecksum the CRC-32C of that file
- * @param statesChangeTimeNs see {@link Disk#changeTimeNs}
+ * @param statesIdentity its {@link Disk#fileId} or, below {@code dure.version} 4, its {@link
+ *     Disk#changeTimeNs}
  */
 record CleanShutdownMarker(
-    UUID process, long statesBytes, int statesChecksum, long statesChangeTimeNs) {
+    UUID process, long statesBytes, int statesChecksum, long statesIdentity) {
   static final String FILE = "clean-shutdown";
 
   private static final int VERSION = 1;
   private static final int BYTES = 44;
 
-  static CleanShutdownMarker of(UUID process, Disk disk) {
+  static CleanShutdownMarker of(UUID process, Disk disk, boolean byFileId) {
     ByteBuffer states = AppendFile.contents(disk, StateFile.NAME);
-    return new CleanShutdownMarker(
-        process, states.remaining(), checksum(states), disk.changeTimeNs(StateFile.NAME));
+    long identity = byFileId ? disk.fileId(StateFile.NAME) : disk.changeTimeNs(StateFile.NAME);
+    return new CleanShutdownMarker(process, states.remaining(), checksum(states), identity);
   }
 
   /** Returns true if {@code replica-states} is exactly the file that the process left. */
   boolean matches(Disk disk) {
-    return disk.exists(StateFile.NAME) && equals(of(process, disk));
+    return disk.exists(StateFile.NAME)
+        && (equals(of(process, disk, true)) || equals(of(process, disk, false)));
   }
 
   /** Reads the marker. Returns empty if the file is missing, torn or corrupt. */
@@ -55,7 +57,7 @@ record CleanShutdownMarker(
   void write(Disk disk) {
     ByteBuffer bytes = ByteBuffer.allocate(BYTES).putInt(VERSION);
     bytes.putLong(process.getMostSignificantBits()).putLong(process.getLeastSignificantBits());
-    bytes.putLong(statesBytes).putInt(statesChecksum).putLong(statesChangeTimeNs);
+    bytes.putLong(statesBytes).putInt(statesChecksum).putLong(statesIdentity);
     bytes.putInt(checksum(bytes.slice(0, BYTES - 4)));
     try (DiskFile file = disk.open(FILE)) {
       file.write(0, bytes.flip());

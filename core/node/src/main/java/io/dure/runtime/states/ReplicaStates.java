@@ -35,6 +35,7 @@ public final class ReplicaStates {
   private final boolean stoppedCleanly;
   private final StateWriter writer;
   private volatile boolean logsFlushed = true;
+  private volatile boolean marksByFileId;
 
   private ReplicaStates(Disk disk, FlushQueue flushes, Optional<NodeSettings> starting) {
     StateRecovery recovered =
@@ -237,6 +238,14 @@ public final class ReplicaStates {
   }
 
   /**
+   * Makes a clean shutdown survive a change of the files' owner or mode. Earlier releases consider
+   * such a shutdown unclean.
+   */
+  public void markShutdownByFileId() {
+    marksByFileId = true;
+  }
+
+  /**
    * Writes the pending changes and then the clean-shutdown marker, and runs {@code done} on {@code
    * owner} when both are durable. Must be called after all logs are closed.
    */
@@ -252,7 +261,7 @@ public final class ReplicaStates {
 
   private void writeMarker() {
     if (logsFlushed) {
-      process.ifPresent(id -> CleanShutdownMarker.of(id, disk).write(disk));
+      process.ifPresent(id -> CleanShutdownMarker.of(id, disk, marksByFileId).write(disk));
     }
   }
 }

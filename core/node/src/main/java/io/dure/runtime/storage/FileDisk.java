@@ -342,6 +342,20 @@ public final class FileDisk implements Disk, AutoCloseable {
   }
 
   @Override
+  public long fileId(String name) {
+    Path path = resolve(name);
+    try {
+      FileIdentity identity = FileIdentity.of(path);
+      // An inode number alone can be reused by a copy.
+      return identity.birthNs().isPresent()
+          ? 31 * identity.birthNs().getAsLong() + identity.inode()
+          : changeTimeNs(name);
+    } catch (IOException rejected) {
+      throw failed("read the attributes of", path, rejected);
+    }
+  }
+
+  @Override
   @SuppressWarnings("StreamResourceLeak") // closed below
   public List<String> list(String directory) {
     Path path = resolve(directory);

@@ -67,6 +67,11 @@ abstract class ForwardingDisk implements Disk {
   }
 
   @Override
+  public long fileId(String name) {
+    return disk.fileId(name);
+  }
+
+  @Override
   public List<String> list(String directory) {
     return disk.list(directory);
   }

@@ -60,6 +60,18 @@ class CleanShutdownTest {
   }
 
   @Test
+  void markerWithFileIdSurvivesAChangeOfOwnerButNotARestore() {
+    stopWithFileId(start());
+    disk.changeOwner();
+    ReplicaStates next = start();
+    assertThat(next.stoppedCleanly()).isTrue();
+
+    stopWithFileId(next);
+    disk.restore(disk.copy());
+    assertThat(start().stoppedCleanly()).isFalse();
+  }
+
+  @Test
   void offlineToolInvalidatesMarker() {
     stop(start());
     ReplicaStates.open(disk, flushes).close();
@@ -120,6 +132,11 @@ class CleanShutdownTest {
         flushes,
         TestNodeSettings.of(
             SELF, new UUID(7, ++processes), new Endpoint("node", 1), List.of(SELF)));
+  }
+
+  private void stopWithFileId(ReplicaStates states) {
+    states.markShutdownByFileId();
+    stop(states);
   }
 
   private void stop(ReplicaStates states) {

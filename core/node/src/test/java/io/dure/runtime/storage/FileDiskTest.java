@@ -17,6 +17,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -92,6 +94,22 @@ class FileDiskTest {
         .filter(line -> line.startsWith("VmSize:"))
         .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")) >> 10)
         .sum();
+  }
+
+  @Test
+  void fileIdSurvivesAChangeOfModeButNotACopy() throws IOException {
+    disk.open("file").close();
+    disk.setModifiedMs("file", 1_000);
+    Path file = directory.resolve("data/file");
+    assumeThat(FileIdentity.of(file).birthNs()).isPresent();
+    long id = disk.fileId("file");
+
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r--------"));
+    assertThat(disk.fileId("file")).isEqualTo(id);
+
+    Files.copy(file, file.resolveSibling("copy"), StandardCopyOption.COPY_ATTRIBUTES);
+    disk.rename("copy", "file");
+    assertThat(disk.fileId("file")).isNotEqualTo(id);
   }
 
   @Test
