@@ -308,7 +308,7 @@ public final class FakeNode
         0,
         500,
         new NodeMetrics.Scrub(4_096, 2, 1),
-        new CompactionBacklog(3, 8_192, 90_000, 1, 1),
+        new CompactionBacklog(3, 8_192, 90_000, 1, 1, List.of()),
         latencies,
         latencies,
         0,

@@ -407,6 +407,12 @@ final class EnglishFindings {
               "Broker {broker} has stopped compacting {count} {count:partition|partitions} after"
                   + " a disk error. Its backlog is {mib} MiB.",
               "Find the error in the broker's log, repair the disk, and restart the broker.");
+      case COMPACTION_KEEPS_TOMBSTONES ->
+          new FindingText(
+              "Broker {broker} cannot compact the batch at offset {offset} of partition"
+                  + " {topic}-{partition}, so it retains that batch and all later tombstones.",
+              "The broker's log has the reason. Delete the records up to the end of the batch, after"
+                  + " writing the values that are still needed again.");
       case COMPACTION_LACKS_SPACE ->
           new FindingText(
               "Broker {broker} has too little disk space to compact {count}"

@@ -87,6 +87,7 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     MEMORY_BUSY,
     TOO_MANY_SEGMENTS,
     COMPACTION_FAILED,
+    COMPACTION_KEEPS_TOMBSTONES,
     COMPACTION_LACKS_SPACE,
     COMPACTION_BEHIND,
     GROUP_STUCK,

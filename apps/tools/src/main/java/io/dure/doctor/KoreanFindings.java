@@ -365,6 +365,11 @@ final class KoreanFindings {
           new FindingText(
               "{broker}번 브로커가 디스크 오류로 파티션 {count}개의 컴팩션을 중단했습니다. 밀린 양은 {mib} MiB입니다.",
               "브로커 로그에서 오류를 확인하고 디스크를 복구한 뒤 브로커를 다시 시작하세요.");
+      case COMPACTION_KEEPS_TOMBSTONES ->
+          new FindingText(
+              "{broker}번 브로커가 파티션 {topic}-{partition}의 오프셋 {offset}에 있는 배치를 컴팩션할 수 없어"
+                  + " 그 배치와 이후의 모든 툼스톤을 보존합니다.",
+              "원인은 브로커 로그에 있습니다. 필요한 값을 다시 쓴 뒤 그 배치의 끝까지 레코드를 삭제하세요.");
       case COMPACTION_LACKS_SPACE ->
           new FindingText(
               "{broker}번 브로커의 디스크 공간이 부족해 파티션 {count}개를 컴팩션할 수 없습니다. 밀린 양은 {mib} MiB입니다.",

@@ -45,6 +45,7 @@ public final class Procedures {
       case GROUP_STUCK, GROUP_FAR_BEHIND, GROUP_STOPPED ->
           "docs/operate/troubleshooting.md#a-group-is-stuck";
       case QUEUE_PROBLEM -> "docs/operate/troubleshooting.md#a-queue-is-stuck";
+      case COMPACTION_KEEPS_TOMBSTONES -> "docs/operate/failures.md#malformed-batches";
       case REPLICA_FAILED, COMPACTION_FAILED -> "docs/operate/failures.md#disk-errors";
       case LINK_BROKEN, LINK_ONE_WAY -> "docs/operate/failures.md#network-failures-between-brokers";
       case CLOCK_SKEW -> "docs/operate/failures.md#clock-skew";

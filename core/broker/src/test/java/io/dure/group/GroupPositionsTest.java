@@ -38,7 +38,8 @@ class GroupPositionsTest {
               it.producer().map(ProducerRef::id).orElse(-1L),
               (short) 0,
               it.producer().isPresent(),
-              Optional.empty());
+              Optional.empty(),
+              0);
       case GroupLog.End it ->
           new LogRecord(
               0,
@@ -49,7 +50,8 @@ class GroupPositionsTest {
               it.producerId(),
               (short) 0,
               true,
-              Optional.of(new TxnMarker(it.producerId(), (short) 0, 0, it.commit(), (short) 0)));
+              Optional.of(new TxnMarker(it.producerId(), (short) 0, 0, it.commit(), (short) 0)),
+              0);
     };
   }
 

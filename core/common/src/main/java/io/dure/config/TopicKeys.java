@@ -157,7 +157,7 @@ public final class TopicKeys {
       KEYS.topic("min.cleanable.dirty.ratio", RATIO, "0.5")
           .synonym("log.cleaner.min.cleanable.ratio")
           .with(MIRRORED)
-          .text("The ratio of uncompacted bytes at which a log is compacted.");
+          .text("The ratio of uncompacted bytes above which a log is compacted.");
   public static final Setting<Long> MIN_COMPACTION_LAG_MS =
       KEYS.topic("min.compaction.lag.ms", int64(0), 0)
           .synonym("log.cleaner.min.compaction.lag.ms")

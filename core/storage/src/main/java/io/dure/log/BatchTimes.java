@@ -2,7 +2,7 @@ package io.dure.log;
 
 import io.dure.base.DiskFile;
 import io.dure.log.format.BatchFormat;
-import io.dure.log.format.BatchRecords;
+import io.dure.log.format.StoredRecords;
 import io.dure.log.format.UnreadableBatch;
 import io.dure.log.segment.BatchCursor;
 import io.dure.log.segment.Segment;
@@ -101,12 +101,10 @@ final class BatchTimes {
           cursor.position(),
           "the checksum of the batch at offset " + cursor.baseOffset() + " does not match");
     }
-    Optional<String> flaw =
-        BatchRecords.read(
-            bytes,
-            0,
-            BatchRecords.Extent.TIMES,
-            record -> newest.add(record.offset(), record.timestamp()));
+    Optional<String> flaw;
+    try (var records = new StoredRecords()) {
+      flaw = records.scan(bytes, (_, offset, timestampMs, _, _) -> newest.add(offset, timestampMs));
+    }
     flaw.ifPresent(why ->
         unreadable =
             unreadable.or(() -> Optional.of(new UnreadableBatch(cursor.baseOffset(), why))));

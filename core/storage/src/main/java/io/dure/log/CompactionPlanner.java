@@ -68,14 +68,14 @@ final class CompactionPlanner {
       }
     }
     double share = dirty == 0 ? 0 : (double) dirty / bytes;
-    double priority = late ? 1 + share : share >= compactionSettings.minDirtyRatio() ? share : 0;
+    double priority = late ? 1 + share : share > compactionSettings.minDirtyRatio() ? share : 0;
     return new CompactionDemand(priority, dirty, Math.min(bytes, largest));
   }
 
   /** Returns whether the segment's oldest record has exceeded the maximum compaction lag. */
   private boolean exceedsMaxLag(Segment segment, long wallMs) {
     long firstMs = segment.summary().head(logState.settings()).firstMs();
-    return firstMs >= 0 && firstMs <= wallMs - logState.settings().compactionSettings().maxLagMs();
+    return firstMs > 0 && firstMs < wallMs - logState.settings().compactionSettings().maxLagMs();
   }
 
   Optional<Compaction> begin(
@@ -97,6 +97,7 @@ final class CompactionPlanner {
                 logState.directory,
                 logState.settings(),
                 sources,
+                logState.visibleStart(),
                 logState.cleanedEnd(),
                 logState.history(),
                 IntStream.range(0, logState.segments.size())

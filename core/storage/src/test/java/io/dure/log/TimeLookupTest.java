@@ -13,6 +13,9 @@ import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -55,6 +58,20 @@ class TimeLookupTest {
         .isEqualTo(HostileBatches.NEWEST_MS);
     assertThat(log.lookup(log.endOffset()).firstAtOrAfter(2_500))
         .contains(new TimedOffset(2 + records, 3_000));
+  }
+
+  @Test
+  void lookupFindsRecordAfterOneThatIsTooLargeToHold() {
+    append(
+        MemoryRecords.withRecords(
+                Compression.zstd().build(),
+                new SimpleRecord(1_000, new byte[70 << 20]),
+                new SimpleRecord(2_000, new byte[1]),
+                new SimpleRecord(3_000, new byte[1]))
+            .buffer());
+
+    assertThat(log.lookup(3).firstAtOrAfter(1_500)).contains(new TimedOffset(1, 2_000));
+    assertThat(log.lookup(3).largest()).contains(new TimedOffset(2, 3_000));
   }
 
   /** The changed timestamps still ascend, so only the batches can reveal that they are wrong. */

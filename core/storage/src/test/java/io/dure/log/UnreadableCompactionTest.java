@@ -46,7 +46,7 @@ class UnreadableCompactionTest {
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("io.dure.log.format.HostileBatches#all")
+  @MethodSource("io.dure.log.format.HostileBatches#malformed")
   void unreadableBatchIsRetainedUnchanged(String description, ByteBuffer hostile) {
     log.appendAsLeader(LogFixture.batch(2, 10, 1_000), 1, 0);
     ByteBuffer stored = log.appendAsLeader(hostile, 1, 0).records().bytes().duplicate();

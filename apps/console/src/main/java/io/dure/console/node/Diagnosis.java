@@ -2,6 +2,7 @@ package io.dure.console.node;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
 import io.dure.config.Feature;
 import io.dure.config.TopicKeys;
 import io.dure.doctor.BacklogCheck;
@@ -74,7 +75,8 @@ final class Diagnosis {
             report
                 .status()
                 .compaction()
-                .ifPresent(it -> findings.addAll(BacklogCheck.of(id.value(), it))));
+                .ifPresent(
+                    it -> findings.addAll(BacklogCheck.of(id.value(), it, this::visibleName))));
     if (canFinalize(survey.image())) {
       findings.add(Finding.of(Code.UPGRADE_NOT_FINALIZED, Severity.LOW));
     }
@@ -99,6 +101,10 @@ final class Diagnosis {
 
   private Optional<BackupStatus> visibleBackup() {
     return survey.backup().map(it -> it.visibleFor(visibility.topics()));
+  }
+
+  private Optional<String> visibleName(TopicId id) {
+    return survey.image().topic(id).map(TopicImage::name).filter(visibility.topics());
   }
 
   private List<Finding> lag() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.Endpoint;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
 import io.dure.config.Feature;
 import io.dure.console.FakeNode;
 import io.dure.doctor.Finding;
@@ -270,18 +271,34 @@ class DoctorTest {
 
   @Test
   void compactionBacklogIsReportedIfItIsOldOrBlocked() {
-    node.compaction = Map.of(NodeId.of(2), new CompactionBacklog(3, 5 << 20, 3_599_999, 0, 0));
+    node.compaction =
+        Map.of(NodeId.of(2), new CompactionBacklog(3, 5 << 20, 3_599_999, 0, 0, List.of()));
     assertThat(codes()).isEmpty();
 
-    node.compaction = Map.of(NodeId.of(2), new CompactionBacklog(3, 5 << 20, 3_600_000, 0, 0));
+    node.compaction =
+        Map.of(NodeId.of(2), new CompactionBacklog(3, 5 << 20, 3_600_000, 0, 0, List.of()));
     assertThat(findings())
         .map(FindingTexts.ENGLISH::description)
         .containsExactly(
             "Broker 2 has 5 MiB to compact in 3 partitions, due for up to 60 minutes.");
 
-    node.compaction = Map.of(NodeId.of(2), new CompactionBacklog(3, 5 << 20, 0, 2, 1));
+    node.compaction = Map.of(NodeId.of(2), new CompactionBacklog(3, 5 << 20, 0, 2, 1, List.of()));
     assertThat(facts(Code.COMPACTION_LACKS_SPACE)).containsEntry("count", "2");
     assertThat(facts(Code.COMPACTION_FAILED)).containsEntry("count", "1");
+  }
+
+  @Test
+  void batchThatKeepsTombstonesIsReportedToUsersOfItsTopic() {
+    var batch = new CompactionBacklog.Retained(new PartitionId(FakeNode.topicId("orders"), 0), 7);
+    node.compaction = Map.of(NodeId.of(2), CompactionBacklog.of(batch));
+
+    assertThat(findings())
+        .map(FindingTexts.ENGLISH::description)
+        .containsExactly(
+            "Broker 2 cannot compact the batch at offset 7 of partition orders-0, so it retains"
+                + " that batch and all later tombstones.");
+    var noTopics = new Doctor.Visibility(_ -> false, _ -> true, _ -> true);
+    assertThat(doctor.examine(noTopics, Map.of()).findings()).isEmpty();
   }
 
   @Test

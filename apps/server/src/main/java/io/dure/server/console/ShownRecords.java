@@ -51,6 +51,9 @@ final class ShownRecords implements RecordWalk.Reader {
     if (record.offset() < part.from()) {
       return true;
     }
+    if (record.isAbridged()) {
+      return unreadable(record.offset(), record.offset() + 1);
+    }
     reader.accept(entry(record));
     next = record.offset() + 1;
     count++;

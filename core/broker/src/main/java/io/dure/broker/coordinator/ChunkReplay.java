@@ -39,6 +39,9 @@ final class ChunkReplay implements RecordWalk.Reader {
 
   @Override
   public boolean record(LogRecord record) {
+    if (record.isAbridged()) {
+      return unreadable(record.offset(), record.offset() + 1);
+    }
     long bytes = (long) HEAP_PER_STORED_BYTE * record.contentBytes();
     if (!memory.canLoad(bytes)) {
       neededBytes = memory.usedBytes() + bytes;

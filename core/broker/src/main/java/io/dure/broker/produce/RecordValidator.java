@@ -26,12 +26,6 @@ final class RecordValidator {
   private static final int MAX_ERRORS_IN_SUMMARY = 3;
   private static final long NO_TIMESTAMP = -1;
 
-  /** Any batch may expand to this size. */
-  private static final long MAX_DECOMPRESSED_BYTES = 256 << 20;
-
-  /** A batch may expand further by up to this factor of its size. */
-  private static final int MAX_GROWTH = 32;
-
   /** The expansion that is assumed before a batch is decompressed. */
   private static final int USUAL_GROWTH = 4;
 
@@ -124,7 +118,7 @@ final class RecordValidator {
 
   private Optional<RecordScanner.Flaw> scan(
       Decompressor decompressor, long maxBytes, Findings findings) {
-    long limit = Math.max(MAX_DECOMPRESSED_BYTES, (long) MAX_GROWTH * sizeBytes());
+    long limit = RecordScanner.maxProducedBytes(batch, batch.position());
     Optional<RecordScanner.Flaw> flaw =
         new RecordScanner(decompressor)
             .scan(
@@ -200,7 +194,8 @@ final class RecordValidator {
     private boolean hasInvalidTimestamp;
 
     @Override
-    public void record(int index, int offsetDelta, long timestampMs, boolean hasKey) {
+    public boolean record(
+        int index, int offsetDelta, long timestampMs, boolean hasKey, boolean hasValue) {
       newestMs = Math.max(newestMs, timestampMs);
       if (offsetDelta != index && misplaced.isEmpty()) {
         misplaced = Optional.of("record " + index + " has the offset delta " + offsetDelta);
@@ -217,6 +212,7 @@ final class RecordValidator {
           errors.add(new RecordError(index, invalidTimestamp(index, checkedMs)));
         }
       }
+      return true;
     }
 
     private boolean isOutOfRange(long timestampMs) {

@@ -4,8 +4,8 @@ import io.dure.base.Disk;
 import io.dure.base.DiskException;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchFormat;
-import io.dure.log.format.BatchRecords;
 import io.dure.log.format.EpochHistory;
+import io.dure.log.format.StoredRecords;
 import io.dure.log.format.UnreadableBatch;
 import io.dure.log.producer.RememberedBatches;
 import io.dure.log.segment.AbortedView;
@@ -68,6 +68,7 @@ public final class Compaction {
   /**
    * The state of the log at the start of the compaction.
    *
+   * @param startOffset the log start offset
    * @param aborted the indexes of aborted transactions, from the first source to the end of the log
    * @param purgeLimit tombstones and markers are removed only below this offset (exclusive)
    */
@@ -76,16 +77,25 @@ public final class Compaction {
       String directory,
       LogSettings settings,
       List<Source> sources,
+      long startOffset,
       long cleanedEnd,
       EpochHistory history,
       List<Aborted> aborted,
       Map<Long, RememberedBatches> producers,
       long wallMs,
       CompactionLimits limits,
-      long purgeLimit) {}
+      long purgeLimit) {
+    /** Returns whether the tombstones or the marker of a batch have expired on all replicas. */
+    boolean mayPurge(ByteBuffer batch) {
+      return BatchFormat.hasDeleteHorizon(batch, 0)
+          && BatchFormat.baseTimestamp(batch, 0) <= wallMs
+          && BatchFormat.endOffset(batch, 0) <= purgeLimit;
+    }
+  }
 
   private final Start start;
   private final AbortedTransactions aborted;
+  private final StoredRecords records = new StoredRecords();
   private final KeySearch search;
 
   /** The sources that have been neither replaced, found unchanged nor deleted. */
@@ -101,14 +111,15 @@ public final class Compaction {
   public Compaction(Start start) {
     this.start = start;
     this.aborted = new AbortedTransactions(start);
-    this.search = new KeySearch(start, aborted);
+    this.search = new KeySearch(start, aborted, records);
     this.remaining = new ArrayDeque<>(start.sources());
   }
 
   /** Returns a batch's number of records, limited to the number that can be decoded. */
   static int recordsOf(ByteBuffer batch) {
-    int bytes = BatchFormat.codec(batch, 0) == 0 ? batch.remaining() : BatchRecords.MAX_BATCH_BYTES;
-    return Math.clamp(BatchFormat.count(batch, 0), 0, bytes / MIN_RECORD_BYTES);
+    long bytes =
+        BatchFormat.codec(batch, 0) == 0 ? batch.remaining() : StoredRecords.maxBytes(batch, 0);
+    return (int) Math.clamp(BatchFormat.count(batch, 0), 0L, bytes / MIN_RECORD_BYTES);
   }
 
   static long costOf(ByteBuffer batch) {
@@ -136,6 +147,7 @@ public final class Compaction {
   private void search() {
     for (long cost = 0; cost < STEP_COST && !search.isDone() && !isDone(); ) {
       cost += aborted.isLoaded() ? search.advance(firstBase) : aborted.load();
+      cost += records.takeDecompressedBytes();
     }
   }
 
@@ -143,22 +155,14 @@ public final class Compaction {
     if (filter.isEmpty()) {
       abandonRewrite();
       filter =
-          Optional.of(
-              new CompactionFilter(
-                  search.result(),
-                  end(),
-                  start.purgeLimit(),
-                  aborted.scan(),
-                  start.producers(),
-                  start.wallMs(),
-                  start.settings().compactionSettings().tombstoneMs()));
+          Optional.of(new CompactionFilter(start, records, search.result(), end(), aborted.scan()));
     }
     if (rewrite.isEmpty()) {
       rewrite = Optional.of(new GroupRewrite(start, nextGroup(), filter.get()));
     }
     GroupRewrite current = rewrite.get();
     for (long cost = 0; cost < STEP_COST && current.hasMore(); ) {
-      cost += current.advance();
+      cost += current.advance() + records.takeDecompressedBytes();
     }
     if (current.hasMore()) {
       return;
@@ -233,11 +237,11 @@ public final class Compaction {
   }
 
   /**
-   * Returns the first dirty batch whose records cannot be decoded. Such batches are retained
-   * unchanged.
+   * Returns the first batch that was retained because its records cannot be decoded or rewritten.
+   * No tombstone after it was purged.
    */
   public Optional<UnreadableBatch> unreadable() {
-    return search.unreadable();
+    return filter.flatMap(CompactionFilter::unreadable);
   }
 
   /** Returns the index that has ended the compaction, because it is corrupt or has changed. */
@@ -291,6 +295,7 @@ public final class Compaction {
     stopped = true;
     ready = false;
     try (aborted;
+        records;
         search) {
       abandonRewrite();
     }

@@ -1,89 +1,67 @@
 package io.dure.log.compaction;
 
-import io.dure.base.DiskException;
 import io.dure.log.format.BatchFormat;
-import io.dure.log.format.BatchRecords;
+import io.dure.log.format.BatchRewrite;
+import io.dure.log.format.ByteSink;
 import io.dure.log.format.EmptyBatch;
+import io.dure.log.format.StoredRecords;
+import io.dure.log.format.UnreadableBatch;
 import io.dure.log.producer.RememberedBatches;
 import io.dure.log.producer.TransactionScan;
 import java.nio.ByteBuffer;
-import java.util.Map;
-import java.util.function.Predicate;
-import org.apache.kafka.common.InvalidRecordException;
-import org.apache.kafka.common.record.internal.DefaultRecordBatch;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.MemoryRecords.RecordFilter;
-import org.apache.kafka.common.record.internal.MemoryRecords.RecordFilter.BatchRetention;
-import org.apache.kafka.common.record.internal.MemoryRecords.RecordFilter.BatchRetentionResult;
-import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
+import java.util.BitSet;
+import java.util.Optional;
 
 /**
  * Decides which records of a batch compaction retains. The last record of each key is retained.
  * Tombstones and transaction markers are retained for a limited time, which starts when they are
  * first cleaned and is stored in the batch (KIP-534). Records of aborted transactions are removed.
  * An empty batch is retained if it is needed to restore producer state.
+ *
+ * <p>A batch whose records cannot be decoded is retained unchanged. It may have a value of any key,
+ * so all later tombstones are retained too. The batches must be passed in order from the log start.
  */
 final class CompactionFilter {
-  private final Predicate<Record> superseded;
+  private static final long NO_HORIZON = -1;
+
+  private final Compaction.Start start;
+  private final StoredRecords records;
+  private final Superseded superseded;
   private final long keysEnd;
-  private final long purgeLimit;
   private final TransactionScan transactions;
-  private final Map<Long, RememberedBatches> producers;
-  private final Filter filter;
-  private boolean discarding;
-  private boolean flawed;
+  private Optional<UnreadableBatch> unreadable = Optional.empty();
   private boolean purged;
-  private long unpackedBytes;
-  private long nextOffset;
 
   /**
-   * @param superseded tests whether a later record below {@code keysEnd} (exclusive) has the same
-   *     key
-   * @param purgeLimit tombstones and markers at or after this offset are retained regardless of
-   *     their age
+   * @param keysEnd the end (exclusive) of the records that {@code superseded} covers
    */
   CompactionFilter(
-      Predicate<Record> superseded,
+      Compaction.Start start,
+      StoredRecords records,
+      Superseded superseded,
       long keysEnd,
-      long purgeLimit,
-      TransactionScan transactions,
-      Map<Long, RememberedBatches> producers,
-      long wallMs,
-      long tombstoneMs) {
+      TransactionScan transactions) {
+    this.start = start;
+    this.records = records;
     this.superseded = superseded;
     this.keysEnd = keysEnd;
-    this.purgeLimit = purgeLimit;
     this.transactions = transactions;
-    this.producers = producers;
-    this.filter = new Filter(wallMs, tombstoneMs);
   }
 
-  /**
-   * Returns the batch without the removed records, or an empty buffer if nothing remains. A batch
-   * whose records cannot be decoded is retained unchanged, unless its transaction was aborted, in
-   * which case all records are removed.
-   */
+  /** Returns the batch without the removed records, or an empty buffer if nothing remains. */
   ByteBuffer apply(ByteBuffer batch) {
     if (EmptyBatch.is(batch, 0)) {
       return ByteBuffer.allocate(0);
     }
-    ByteBuffer room = ByteBuffer.allocate(batch.remaining());
-    MemoryRecords records = MemoryRecords.readableRecords(batch.duplicate());
-    flawed = BatchRecords.flaw(batch, 0).isPresent();
-    unpackedBytes = 0;
-    nextOffset = BatchFormat.baseOffset(batch, 0);
-    try {
-      return records
-          .filterTo(filter, room, BufferSupplier.NO_CACHING, BatchRecords.MAX_RECORD_BYTES)
-          .outputBuffer()
-          .flip();
-    } catch (DiskException e) {
-      throw e; // a temporary file has failed, not the batch
-    } catch (RuntimeException | StackOverflowError e) { // how the library reports malformed data
-      return discarding ? emptied(records.batches().iterator().next()) : batch.duplicate();
+    long lastOffset = BatchFormat.endOffset(batch, 0) - 1;
+    long producer = BatchFormat.producerId(batch, 0);
+    if (BatchFormat.isControl(batch, 0)) {
+      boolean isLeftOver = transactions.onMarkerRead(lastOffset, producer);
+      return isLeftOver && purge(batch) ? emptied(batch) : filter(batch, isLeftOver);
     }
+    boolean isAborted =
+        transactions.onBatchRead(lastOffset, producer, BatchFormat.isTransactional(batch, 0));
+    return isAborted ? emptied(batch) : filter(batch, false);
   }
 
   /** Returns whether an expired tombstone or marker was removed. */
@@ -91,83 +69,103 @@ final class CompactionFilter {
     return purged;
   }
 
-  /** Returns the batch without its records, to preserve its producer's state. */
-  private static ByteBuffer emptied(RecordBatch batch) {
-    ByteBuffer header = ByteBuffer.allocate(BatchFormat.HEADER_BYTES);
-    DefaultRecordBatch.writeEmptyHeader(
-        header,
-        batch.magic(),
-        batch.producerId(),
-        batch.producerEpoch(),
-        batch.baseSequence(),
-        batch.baseOffset(),
-        batch.lastOffset(),
-        batch.partitionLeaderEpoch(),
-        batch.timestampType(),
-        batch.maxTimestamp(),
-        batch.isTransactional(),
-        batch.isControlBatch());
-    return header.rewind();
+  /** Returns the first batch that was retained unchanged, and keeps the later tombstones. */
+  Optional<UnreadableBatch> unreadable() {
+    return unreadable;
   }
 
-  private boolean isRemembered(RecordBatch batch) {
-    RememberedBatches known = producers.getOrDefault(batch.producerId(), RememberedBatches.NONE);
+  /**
+   * @param isLeftOver whether the batch is a marker whose transaction has no records left
+   */
+  private ByteBuffer filter(ByteBuffer batch, boolean isLeftOver) {
+    var selection = new Selection(batch);
+    Optional<String> flaw = records.scan(batch, selection);
+    if (flaw.isPresent()) {
+      return unchanged(batch, flaw.get());
+    }
+    BitSet retained = selection.retained;
+    if (retained.isEmpty()) {
+      return emptied(batch);
+    }
+    long storedMs =
+        BatchFormat.hasDeleteHorizon(batch, 0) ? BatchFormat.baseTimestamp(batch, 0) : NO_HORIZON;
+    boolean expires = isLeftOver || selection.hasTombstone;
+    long horizonMs = expires && storedMs < 0 ? newHorizonMs() : storedMs;
+    if (horizonMs == storedMs && retained.cardinality() == BatchFormat.count(batch, 0)) {
+      return batch.duplicate();
+    }
+    return records
+        .rewrite(batch, retained, horizonMs)
+        .orElseGet(() -> unchanged(batch, "it is too large with the default compression"));
+  }
+
+  /** As in Kafka, a retention time that overflows sets no horizon, so nothing expires. */
+  private long newHorizonMs() {
+    long tombstoneMs = start.settings().compactionSettings().tombstoneMs();
+    return Math.max(NO_HORIZON, start.wallMs() + tombstoneMs);
+  }
+
+  private ByteBuffer unchanged(ByteBuffer batch, String reason) {
+    boolean mayHaveValues =
+        !BatchFormat.isControl(batch, 0) && BatchFormat.endOffset(batch, 0) > start.startOffset();
+    if (mayHaveValues && unreadable.isEmpty()) {
+      unreadable = Optional.of(new UnreadableBatch(BatchFormat.baseOffset(batch, 0), reason));
+    }
+    return batch.duplicate();
+  }
+
+  private ByteBuffer emptied(ByteBuffer batch) {
+    return isRemembered(batch) ? BatchRewrite.emptied(batch) : ByteBuffer.allocate(0);
+  }
+
+  private boolean isRemembered(ByteBuffer batch) {
+    RememberedBatches known =
+        start.producers().getOrDefault(BatchFormat.producerId(batch, 0), RememberedBatches.NONE);
     return known.lastOffsets().isEmpty()
-        ? batch.isControlBatch() && batch.producerEpoch() == known.epoch()
-        : known.lastOffsets().contains(batch.lastOffset());
+        ? BatchFormat.isControl(batch, 0) && BatchFormat.producerEpoch(batch, 0) == known.epoch()
+        : known.lastOffsets().contains(BatchFormat.endOffset(batch, 0) - 1);
   }
 
-  private final class Filter extends RecordFilter {
-    Filter(long wallMs, long tombstoneMs) {
-      super(wallMs, tombstoneMs);
+  /** Decides whether to remove the batch's marker or tombstones, and records a removal. */
+  private boolean purge(ByteBuffer batch) {
+    boolean removes = start.mayPurge(batch);
+    purged |= removes;
+    return removes;
+  }
+
+  /** The records of one batch that are retained. */
+  private final class Selection implements StoredRecords.Reader {
+    private final ByteBuffer batch;
+    private final BitSet retained = new BitSet();
+    private boolean hasTombstone;
+
+    Selection(ByteBuffer batch) {
+      this.batch = batch;
     }
 
     @Override
-    protected BatchRetentionResult checkBatchRetention(RecordBatch batch) {
-      boolean discardable =
-          batch.isControlBatch()
-              ? transactions.onMarkerRead(batch.lastOffset(), batch.producerId())
-              : transactions.onBatchRead(
-                  batch.lastOffset(), batch.producerId(), batch.isTransactional());
-      discarding = batch.isControlBatch() ? discardable && purge(batch) : discardable;
-      BatchRetention retention =
-          batch.hasProducerId() && isRemembered(batch)
-              ? BatchRetention.RETAIN_EMPTY
-              : discarding ? BatchRetention.DELETE : BatchRetention.DELETE_EMPTY;
-      if (flawed && retention != BatchRetention.DELETE) {
-        throw new InvalidRecordException("cannot be decoded");
-      }
-      return new BatchRetentionResult(retention, discardable && batch.isControlBatch());
+    public ByteSink beginKey() {
+      return superseded.beginKey();
     }
 
     @Override
-    protected boolean shouldRetainRecord(RecordBatch batch, Record record) {
-      if (record.offset() < nextOffset || record.offset() > batch.lastOffset()) {
-        throw new InvalidRecordException("unexpected offset");
+    public boolean record(
+        int index, long offset, long timestampMs, boolean hasKey, boolean hasValue) {
+      if (isRetained(offset, hasKey, hasValue)) {
+        retained.set(index);
+        hasTombstone |= !hasValue;
       }
-      nextOffset = record.offset() + 1;
-      unpackedBytes += record.sizeInBytes();
-      if (batch.isCompressed() && unpackedBytes > BatchRecords.MAX_BATCH_BYTES) {
-        throw new InvalidRecordException("too large after decompression");
-      }
-      if (discarding) {
-        return false;
-      }
-      if (batch.isControlBatch() || record.offset() >= keysEnd) {
+      return true;
+    }
+
+    private boolean isRetained(long offset, boolean hasKey, boolean hasValue) {
+      if (BatchFormat.isControl(batch, 0) || offset >= keysEnd) {
         return true;
       }
-      if (!record.hasKey() || superseded.test(record)) {
+      if (!hasKey || superseded.test(offset)) {
         return false;
       }
-      return record.hasValue() || !purge(batch);
-    }
-
-    /** Decides whether to remove the batch's marker or tombstones, and records a removal. */
-    private boolean purge(RecordBatch batch) {
-      boolean expired = batch.deleteHorizonMs().orElse(Long.MAX_VALUE) <= currentTime;
-      boolean removes = expired && batch.lastOffset() < purgeLimit;
-      purged |= removes;
-      return removes;
+      return hasValue || unreadable.isPresent() || !purge(batch);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.dure.log.compaction;
 
+import io.dure.log.format.ByteSink;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -22,6 +23,7 @@ final class KeyOffsets {
 
   private final int maxKeys;
   private final MessageDigest digest;
+  private final ByteSink keySink;
   private final byte[] salt;
   private long[] slots;
   private int size;
@@ -38,6 +40,7 @@ final class KeyOffsets {
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("SHA-256 is not available", e);
     }
+    this.keySink = digest::update;
   }
 
   /** Allocates the next size. The sizes double, and the last one is just enough for all keys. */
@@ -53,9 +56,14 @@ final class KeyOffsets {
     return size >= maxKeys;
   }
 
-  Entry entry(ByteBuffer key, long offset) {
+  /** Returns the receiver of the key to which the next {@link #entry} or {@link #get} refers. */
+  ByteSink beginKey() {
+    digest.reset();
     digest.update(salt);
-    digest.update(key.duplicate());
+    return keySink;
+  }
+
+  Entry entry(long offset) {
     ByteBuffer hash = ByteBuffer.wrap(digest.digest());
     return new Entry(hash.getLong() >>> 1, hash.getLong() >>> 1, offset);
   }
@@ -81,8 +89,8 @@ final class KeyOffsets {
   }
 
   /** Returns the last offset of the key, or {@link #ABSENT}. */
-  long get(ByteBuffer key) {
-    Entry entry = entry(key, ABSENT);
+  long get() {
+    Entry entry = entry(ABSENT);
     return slots[slotOf(entry.high(), entry.low()) + 2] - 1;
   }
 

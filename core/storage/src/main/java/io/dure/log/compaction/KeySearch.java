@@ -1,16 +1,14 @@
 package io.dure.log.compaction;
 
 import io.dure.log.format.BatchFormat;
-import io.dure.log.format.BatchRecords;
-import io.dure.log.format.UnreadableBatch;
+import io.dure.log.format.ByteSink;
+import io.dure.log.format.StoredRecords;
 import io.dure.log.producer.TransactionScan;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import org.apache.kafka.common.record.internal.Record;
 
 /**
  * Finds the records that a later record with the same key supersedes. Confined to one thread at a
@@ -20,6 +18,9 @@ import org.apache.kafka.common.record.internal.Record;
  * keys of all records are sorted in a temporary file, which brings the records of each key
  * together, and the result is the sorted offsets of all but the last. Either way, each segment is
  * rewritten once. If the file would be too large, each of several rounds sorts a share of the keys.
+ *
+ * <p>The search also covers the clean batches whose tombstones may be purged. A tombstone is thus
+ * removed only by a compaction that removes the older values too, whatever earlier ones have left.
  */
 final class KeySearch implements AutoCloseable {
   /** The keys of a batch with more records are not buffered; it is decoded twice instead. */
@@ -40,6 +41,7 @@ final class KeySearch implements AutoCloseable {
 
   private final Compaction.Start start;
   private final AbortedTransactions aborted;
+  private final StoredRecords stored;
   private final KeyOffsets table;
   private final SortedRuns keys;
   private final SupersededOffsets superseded;
@@ -52,9 +54,9 @@ final class KeySearch implements AutoCloseable {
   private long dirtyRecords;
   private long rounds;
   private long round;
-  private Optional<UnreadableBatch> unreadable = Optional.empty();
 
-  KeySearch(Compaction.Start start, AbortedTransactions aborted) {
+  KeySearch(Compaction.Start start, AbortedTransactions aborted, StoredRecords stored) {
+    this.stored = stored;
     this.start = start;
     this.aborted = aborted;
     this.table = new KeyOffsets(start.limits().maxKeys(), start.wallMs());
@@ -63,7 +65,7 @@ final class KeySearch implements AutoCloseable {
     this.superseded = new SupersededOffsets(start);
     this.end = start.sources().getLast().end();
     this.batches = new SourceReader(start, start.sources());
-    batches.skipTo(start.cleanedEnd());
+    batches.skipTo(start.purgeLimit() > 0 ? 0 : start.cleanedEnd());
   }
 
   boolean isDone() {
@@ -75,15 +77,21 @@ final class KeySearch implements AutoCloseable {
     return end;
   }
 
-  Optional<UnreadableBatch> unreadable() {
-    return unreadable;
-  }
+  Superseded result() {
+    if (phase == Phase.FOUND_BY_SORTING) {
+      return superseded.test();
+    }
+    return new Superseded() {
+      @Override
+      public ByteSink beginKey() {
+        return table.beginKey();
+      }
 
-  /** Returns the test for superseded records, to which they must be passed in order. */
-  Predicate<Record> result() {
-    return phase == Phase.FOUND_IN_TABLE
-        ? record -> table.get(record.key()) > record.offset()
-        : superseded.test();
+      @Override
+      public boolean test(long offset) {
+        return table.get() > offset;
+      }
+    };
   }
 
   /**
@@ -110,7 +118,7 @@ final class KeySearch implements AutoCloseable {
       count(batch);
     } else if (phase == Phase.SORT) {
       readKeys(batch, this::sortKey);
-    } else if (isDirty(batch)) {
+    } else if (isDirty(batch) || hasExpiredTombstones(batch)) {
       readKeys(batch, this::noteKey);
       if (table.isFull()) {
         beginScan(Phase.COUNT);
@@ -121,6 +129,10 @@ final class KeySearch implements AutoCloseable {
 
   private boolean isDirty(ByteBuffer batch) {
     return BatchFormat.endOffset(batch, 0) > start.cleanedEnd();
+  }
+
+  private boolean hasExpiredTombstones(ByteBuffer batch) {
+    return !BatchFormat.isControl(batch, 0) && start.mayPurge(batch);
   }
 
   private void beginScan(Phase next) {
@@ -213,35 +225,33 @@ final class KeySearch implements AutoCloseable {
     }
     if (BatchFormat.count(batch, 0) <= BUFFERED_RECORDS) {
       List<KeyOffsets.Entry> entries = new ArrayList<>();
-      if (decode(batch, record -> entries.add(entryOf(record)))) {
+      if (decode(batch, entries::add)) {
         entries.forEach(sink);
       }
-    } else if (decode(batch, _ -> {})) {
-      decode(batch, record -> sink.accept(entryOf(record)));
+    } else if (stored.scan(batch, (_, _, _, _, _) -> true).isEmpty()) {
+      decode(batch, sink);
     }
-  }
-
-  private KeyOffsets.Entry entryOf(Record record) {
-    return table.entry(record.key(), record.offset());
   }
 
   /** Passes on the records that have a key. Returns whether all records could be decoded. */
-  private boolean decode(ByteBuffer batch, Consumer<Record> sink) {
-    Optional<String> flaw =
-        BatchRecords.read(
-            batch,
-            0,
-            BatchRecords.Extent.WHOLE_RECORDS,
-            record -> {
-              if (record.hasKey()) {
-                sink.accept(record);
-              }
-              return true;
-            });
-    if (unreadable.isEmpty() && isDirty(batch)) {
-      unreadable = flaw.map(why -> new UnreadableBatch(BatchFormat.baseOffset(batch, 0), why));
-    }
-    return flaw.isEmpty();
+  private boolean decode(ByteBuffer batch, Consumer<KeyOffsets.Entry> sink) {
+    var reader =
+        new StoredRecords.Reader() {
+          @Override
+          public ByteSink beginKey() {
+            return table.beginKey();
+          }
+
+          @Override
+          public boolean record(
+              int index, long offset, long timestampMs, boolean hasKey, boolean hasValue) {
+            if (hasKey) {
+              sink.accept(table.entry(offset));
+            }
+            return true;
+          }
+        };
+    return stored.scan(batch, reader).isEmpty();
   }
 
   @Override

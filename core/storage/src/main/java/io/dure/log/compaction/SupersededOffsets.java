@@ -1,8 +1,6 @@
 package io.dure.log.compaction;
 
 import java.util.Arrays;
-import java.util.function.Predicate;
-import org.apache.kafka.common.record.internal.Record;
 
 /**
  * A set of offsets that are added in any order and then tested in ascending order, in bounded
@@ -37,14 +35,14 @@ final class SupersededOffsets implements AutoCloseable {
   }
 
   /** Returns the test for the offset of a record. No offset may be added afterwards. */
-  Predicate<Record> test() {
+  Superseded test() {
     endRun();
     SortedRuns.Merge offsets = sorted.merge();
-    return record -> {
-      while (offsets.hasRow() && offsets.get(0) < record.offset()) {
+    return offset -> {
+      while (offsets.hasRow() && offsets.get(0) < offset) {
         offsets.advance();
       }
-      return offsets.hasRow() && offsets.get(0) == record.offset();
+      return offsets.hasRow() && offsets.get(0) == offset;
     };
   }
 

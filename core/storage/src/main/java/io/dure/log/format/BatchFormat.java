@@ -79,7 +79,12 @@ public final class BatchFormat {
 
   /** Returns the timestamp of the first record, which a batch with log append time overrides. */
   public static long firstTimestamp(ByteBuffer b, int at) {
-    return hasAppendTime(b, at) ? maxTimestamp(b, at) : baseTimestamp(b, at);
+    return recordTimestamp(b, at, baseTimestamp(b, at));
+  }
+
+  /** Returns the timestamp that consumers see for a record whose producer has set this one. */
+  static long recordTimestamp(ByteBuffer b, int at, long producedMs) {
+    return hasAppendTime(b, at) ? maxTimestamp(b, at) : producedMs;
   }
 
   public static long producerId(ByteBuffer b, int at) {
@@ -148,6 +153,17 @@ public final class BatchFormat {
       b.putLong(at + MAX_TIMESTAMP, newestMs);
       writeCrc(b, at);
     }
+  }
+
+  /**
+   * Sets the timestamps in a copied header, before {@link #seal}.
+   *
+   * @param isHorizon whether {@code baseMs} is the time at which tombstones or a marker expire
+   */
+  static void stampTimes(ByteBuffer b, long baseMs, long newestMs, boolean isHorizon) {
+    int others = attributes(b, 0) & ~DELETE_HORIZON;
+    b.putShort(ATTRIBUTES, (short) (isHorizon ? others | DELETE_HORIZON : others));
+    b.putLong(BASE_TIMESTAMP, baseMs).putLong(MAX_TIMESTAMP, newestMs);
   }
 
   /** Completes a batch that fills the buffer and has a copied header. */

@@ -5,7 +5,6 @@ import java.util.Optional;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.CloseableIterator;
 
 /**
@@ -15,31 +14,17 @@ import org.apache.kafka.common.utils.internals.CloseableIterator;
  * broker and consumes only bounded memory and time.
  */
 public final class BatchRecords {
-  /** The maximum size of a decompressed record. */
+  /** A larger record of a compressed batch is {@linkplain AbridgedRecord abridged}. */
   public static final int MAX_RECORD_BYTES = 32 << 20;
-
-  /** The maximum total size of the records of a compressed batch after decompression. */
-  public static final int MAX_BATCH_BYTES = 64 << 20;
 
   private static final int SNAPPY = 2;
 
   /** Receives the records. Returns whether to continue. */
   public interface Reader {
-    boolean record(Record record);
-  }
-
-  /**
-   * The scope and limits of decoding.
-   *
-   * @param withContent whether the reader needs keys, values and headers; if false, they are
-   *     omitted from records of compressed batches
-   * @param recordBytes the maximum size of a decompressed record
-   * @param batchBytes the maximum total size of the records of a compressed batch
-   */
-  public record Extent(boolean withContent, int recordBytes, long batchBytes) {
-    public static final Extent WHOLE_RECORDS = new Extent(true, MAX_RECORD_BYTES, MAX_BATCH_BYTES);
-
-    public static final Extent TIMES = new Extent(false, MAX_RECORD_BYTES, MAX_BATCH_BYTES);
+    /**
+     * @param omittedBytes positive if the record is {@linkplain AbridgedRecord abridged}
+     */
+    boolean record(Record record, int omittedBytes);
   }
 
   /**
@@ -59,16 +44,16 @@ public final class BatchRecords {
   /**
    * Passes the records of the batch at {@code at} to {@code reader} until it returns false. Returns
    * the reason the remaining records cannot be decoded, or empty if all records read were valid.
+   *
+   * @param maxBytes the maximum total size of the records
    */
-  public static Optional<String> read(ByteBuffer batches, int at, Extent extent, Reader reader) {
+  public static Optional<String> read(ByteBuffer batches, int at, long maxBytes, Reader reader) {
     Optional<String> flaw = flaw(batches, at);
     if (flaw.isPresent()) {
       return flaw;
     }
-    boolean compressed = BatchFormat.codec(batches, at) != 0;
-    long bytes = 0;
     long nextOffset = BatchFormat.baseOffset(batches, at);
-    try (var records = open(batches, at, extent)) {
+    try (var records = open(batches, at, maxBytes)) {
       Optional<Record> next = next(records);
       while (next.isPresent()) {
         long offset = next.get().offset();
@@ -76,11 +61,7 @@ public final class BatchRecords {
           return Optional.of("a record has the unexpected offset " + offset);
         }
         nextOffset = offset + 1;
-        bytes += next.get().sizeInBytes();
-        if (compressed && bytes > extent.batchBytes()) {
-          return Optional.of("the decompressed size exceeds " + extent.batchBytes() + " bytes");
-        }
-        if (!reader.record(next.get())) {
+        if (!reader.record(next.get(), records.omittedBytes())) {
           return Optional.empty();
         }
         next = next(records);
@@ -103,14 +84,12 @@ public final class BatchRecords {
         : Optional.empty();
   }
 
-  private static CloseableIterator<Record> open(ByteBuffer batches, int at, Extent extent) {
+  private static WholeRecords open(ByteBuffer batches, int at, long maxBytes) {
     ByteBuffer one = batches.slice(at, (int) BatchFormat.sizeBytes(batches, at));
     try {
       var batch =
           (DefaultRecordBatch) MemoryRecords.readableRecords(one).batches().iterator().next();
-      return extent.withContent()
-          ? new WholeRecords(batch, one, extent.recordBytes())
-          : batch.skipKeyValueIterator(BufferSupplier.NO_CACHING, extent.recordBytes());
+      return new WholeRecords(batch, one, maxBytes);
     } catch (RuntimeException e) {
       throw new Unreadable(e);
     }

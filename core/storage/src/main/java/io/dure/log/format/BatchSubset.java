@@ -20,6 +20,9 @@ public final class BatchSubset {
   /** The maximum size of a record's attributes, timestamp and offset. */
   private static final int PREFIX_BYTES = 16;
 
+  /** A batch whose selected records end later is sent as it is, to spare the event loop. */
+  private static final int MAX_DECODED_BYTES = 64 << 20;
+
   private long decodedBytes;
 
   /** Returns the size of all records that this instance has copied or skipped. */
@@ -56,7 +59,7 @@ public final class BatchSubset {
       throws IOException {
     ByteBuffer out = ByteBuffer.allocate(512).put(batch.slice(0, HEADER_BYTES));
     ByteBuffer prefix = ByteBuffer.allocate(PREFIX_BYTES);
-    long maxDecodedBytes = decodedBytes + BatchRecords.MAX_BATCH_BYTES;
+    long maxDecodedBytes = decodedBytes + MAX_DECODED_BYTES;
     long room = maxBytes;
     int found = 0;
     int copied = 0;

@@ -22,6 +22,7 @@ public final class HeaderScan {
   private final String name;
   private final Reader reader;
   private int nextIndex;
+  private Optional<String> abridged = Optional.empty();
 
   private HeaderScan(String name, Reader reader) {
     this.name = name;
@@ -31,11 +32,16 @@ public final class HeaderScan {
   /** Scans a single batch. Returns the reason its records cannot be decoded, if any. */
   public static Optional<String> read(ByteBuffer batch, String name, Reader reader) {
     var scan = new HeaderScan(name, reader);
-    return BatchRecords.read(batch, batch.position(), BatchRecords.Extent.WHOLE_RECORDS, scan::add);
+    long maxBytes = RecordScanner.maxProducedBytes(batch, batch.position());
+    return BatchRecords.read(batch, batch.position(), maxBytes, scan::add).or(() -> scan.abridged);
   }
 
-  private boolean add(Record record) {
+  private boolean add(Record record, int omittedBytes) {
     int index = nextIndex++;
+    if (omittedBytes > 0) {
+      abridged = Optional.of("record " + index + " is too large, or has too many headers");
+      return false;
+    }
     Header[] headers = record.headers();
     for (int i = headers.length - 1; i >= 0; i--) {
       if (headers[i].key().equals(name)) {

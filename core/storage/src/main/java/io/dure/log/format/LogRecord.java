@@ -17,6 +17,8 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  *     commit
  * @param marker present if the record is a transaction marker, in which case the key and value are
  *     not user data
+ * @param omittedBytes positive if the record was too large to hold. Its value is then a checksum of
+ *     the real one, and it may lack headers
  */
 public record LogRecord(
     long offset,
@@ -27,13 +29,19 @@ public record LogRecord(
     long producerId,
     short producerEpoch,
     boolean transactional,
-    Optional<TxnMarker> marker) {
+    Optional<TxnMarker> marker,
+    int omittedBytes) {
   /** A record header. Names may repeat. */
   public record Header(String key, Optional<byte[]> value) {}
 
-  /** Returns the approximate size of the key, value and headers. */
+  public boolean isAbridged() {
+    return omittedBytes > 0;
+  }
+
+  /** Returns the approximate size of the key, value and headers, with the omitted bytes. */
   public long contentBytes() {
-    long bytes = key.map(ByteBuffer::remaining).orElse(0);
+    long bytes = omittedBytes;
+    bytes += key.map(ByteBuffer::remaining).orElse(0);
     bytes += value.map(ByteBuffer::remaining).orElse(0);
     for (Header header : headers) {
       bytes += 2 + header.key().length() + header.value().map(it -> it.length).orElse(0);
@@ -54,7 +62,7 @@ public record LogRecord(
           batch.isControlBatch() ? ControlBatch.marker(batches, at) : Optional.empty();
       if (!batch.isControlBatch() || marker.isPresent()) {
         for (Record record : batch) {
-          records.add(of(record, batches, at, marker));
+          records.add(of(record, 0, batches, at, marker));
         }
       }
       at += batch.sizeInBytes();
@@ -77,7 +85,8 @@ public record LogRecord(
   /**
    * @param at the position of the record's batch
    */
-  static LogRecord of(Record record, ByteBuffer batches, int at, Optional<TxnMarker> marker) {
+  static LogRecord of(
+      Record record, int omittedBytes, ByteBuffer batches, int at, Optional<TxnMarker> marker) {
     return new LogRecord(
         record.offset(),
         record.timestamp(),
@@ -87,7 +96,8 @@ public record LogRecord(
         BatchFormat.producerId(batches, at),
         BatchFormat.producerEpoch(batches, at),
         BatchFormat.isTransactional(batches, at),
-        marker);
+        marker,
+        omittedBytes);
   }
 
   /**

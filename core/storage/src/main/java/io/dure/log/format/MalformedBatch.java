@@ -21,15 +21,14 @@ public record MalformedBatch(long offset, long end, Effect effect, String proble
     HIDES_TIMESTAMPS,
     /** Lookups by time and retention see the batch as newer than its records are. */
     INVENTS_TIMESTAMP,
-    /** The batch exceeds {@link BatchRecords#MAX_BATCH_BYTES}, and may be well formed. */
+    /** The batch exceeds {@link StoredRecords#maxBytes}, and may be well formed. */
     NOT_DECODED
   }
 
   /** Decodes the stored batch at {@code at}, which compaction may have left with gaps. */
   public static Optional<MalformedBatch> find(ByteBuffer batches, int at, Decompressor in) {
     var seen = new Seen(BatchFormat.lastOffsetDelta(batches, at));
-    long maxBytes =
-        BatchFormat.codec(batches, at) == 0 ? Long.MAX_VALUE : BatchRecords.MAX_BATCH_BYTES;
+    long maxBytes = StoredRecords.maxBytes(batches, at);
     Optional<RecordScanner.Flaw> flaw =
         new RecordScanner(in).scan(batches, at, Integer.MAX_VALUE, maxBytes, seen);
     if (flaw.isPresent()) {
@@ -93,12 +92,14 @@ public record MalformedBatch(long offset, long end, Effect effect, String proble
     }
 
     @Override
-    public void record(int index, int offsetDelta, long timestampMs, boolean hasKey) {
+    public boolean record(
+        int index, int offsetDelta, long timestampMs, boolean hasKey, boolean hasValue) {
       if ((offsetDelta <= previousDelta || offsetDelta > lastOffsetDelta) && misplaced.isEmpty()) {
         misplaced = Optional.of("record " + index + " has the offset delta " + offsetDelta);
       }
       previousDelta = offsetDelta;
       newestMs = Math.max(newestMs, timestampMs);
+      return true;
     }
   }
 }

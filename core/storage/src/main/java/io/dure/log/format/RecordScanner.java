@@ -1,6 +1,7 @@
 package io.dure.log.format;
 
 import io.dure.log.compression.Decompressor;
+import io.dure.log.format.RecordInput.MalformedRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -11,15 +12,26 @@ import java.util.Optional;
  * thread-safe.
  */
 public final class RecordScanner {
-  private static final byte[] NONE = new byte[0];
+  /** Any produced batch may expand to this size. */
+  private static final long MAX_PRODUCED_BYTES = 256 << 20;
+
+  /** A produced batch may expand further by up to this factor of its size. */
+  private static final int MAX_GROWTH = 32;
 
   /** Receives each well-formed record. */
   public interface Visitor {
     /**
+     * Returns whether to continue.
+     *
      * @param index the zero-based index of the record in its batch
      * @param timestampMs the timestamp that the producer has set
      */
-    void record(int index, int offsetDelta, long timestampMs, boolean hasKey);
+    boolean record(int index, int offsetDelta, long timestampMs, boolean hasKey, boolean hasValue);
+
+    /** Returns the receiver of the next record's key. That record may turn out to be malformed. */
+    default ByteSink beginKey() {
+      return ByteSink.DISCARD;
+    }
   }
 
   /** The reason a scan has stopped. */
@@ -34,26 +46,18 @@ public final class RecordScanner {
     LIMIT
   }
 
-  private static final class MalformedRecord extends IOException {
-    private static final long serialVersionUID = 1L;
-
-    MalformedRecord(String problem) {
-      super(problem);
-    }
-  }
-
-  private final Decompressor in;
-  private byte[] bytes = NONE;
-  private int next;
-  private int end;
-
-  /** The position in the decompressed data that corresponds to index 0 of {@link #bytes}. */
-  private long origin;
-
+  private final Decompressor decompressor;
+  private final RecordInput in;
   private int index;
 
-  public RecordScanner(Decompressor in) {
-    this.in = in;
+  public RecordScanner(Decompressor decompressor) {
+    this.decompressor = decompressor;
+    this.in = new RecordInput(decompressor);
+  }
+
+  /** Returns the size that the records of the batch at {@code at} may have if it is produced. */
+  public static long maxProducedBytes(ByteBuffer batches, int at) {
+    return Math.max(MAX_PRODUCED_BYTES, MAX_GROWTH * BatchFormat.sizeBytes(batches, at));
   }
 
   /**
@@ -64,17 +68,16 @@ public final class RecordScanner {
    */
   public Optional<Flaw> scan(
       ByteBuffer batches, int at, int maxRecordBytes, long maxBytes, Visitor visitor) {
-    next = 0;
-    end = 0;
-    origin = 0;
     try {
-      in.open(BatchFormat.codec(batches, at), BatchFormat.records(batches, at), maxBytes);
+      in.open(batches, at, maxBytes);
       int count = BatchFormat.count(batches, at);
       long baseTimestampMs = BatchFormat.baseTimestamp(batches, at);
       for (index = 0; index < count; index++) {
-        scanRecord(baseTimestampMs, maxRecordBytes, maxBytes, visitor);
+        if (!scanRecord(baseTimestampMs, maxRecordBytes, maxBytes, visitor)) {
+          return Optional.empty();
+        }
       }
-      return next < end || in.next()
+      return in.hasMore()
           ? flaw(Kind.RECORDS, "data follows the " + count + " records that the header declares")
           : Optional.empty();
     } catch (MalformedRecord e) {
@@ -84,14 +87,13 @@ public final class RecordScanner {
     } catch (IOException e) {
       return flaw(Kind.COMPRESSION, "the records cannot be decompressed: " + e.getMessage());
     } finally {
-      bytes = NONE;
       in.finish();
     }
   }
 
-  private void scanRecord(long baseTimestampMs, int maxRecordBytes, long maxBytes, Visitor visitor)
-      throws IOException {
-    int size = readVarint();
+  private boolean scanRecord(
+      long baseTimestampMs, int maxRecordBytes, long maxBytes, Visitor visitor) throws IOException {
+    int size = in.readVarint();
     if (size < 0) {
       throw new MalformedRecord("has a negative size");
     }
@@ -100,16 +102,19 @@ public final class RecordScanner {
           "has %d bytes, which exceeds the max.decompressed.message.bytes limit of %d"
               .formatted(size, maxRecordBytes));
     }
-    long recordEnd = origin + next + size;
+    long recordEnd = in.position() + size;
     if (recordEnd > maxBytes) {
-      throw in.limitExceeded();
+      throw decompressor.limitExceeded();
     }
-    readByte(); // attributes
-    long timestampMs = baseTimestampMs + readVarlong();
-    int offsetDelta = readVarint();
-    boolean hasKey = skipField(recordEnd);
-    skipField(recordEnd); // value
-    int headers = readVarint();
+    in.readByte(); // attributes
+    long timestampMs = baseTimestampMs + in.readVarlong();
+    int offsetDelta = in.readVarint();
+    int keyBytes = readLength(recordEnd);
+    if (keyBytes >= 0) {
+      in.transfer(keyBytes, visitor.beginKey());
+    }
+    boolean hasValue = skipField(recordEnd);
+    int headers = in.readVarint();
     if (headers < 0) {
       throw new MalformedRecord("has a negative number of headers");
     }
@@ -119,68 +124,26 @@ public final class RecordScanner {
       }
       skipField(recordEnd);
     }
-    if (origin + next != recordEnd) {
+    if (in.position() != recordEnd) {
       throw new MalformedRecord("does not have the size that it declares");
     }
-    visitor.record(index, offsetDelta, timestampMs, hasKey);
+    return visitor.record(index, offsetDelta, timestampMs, keyBytes >= 0, hasValue);
   }
 
   /** Skips a length and that many bytes. Returns false if the field is null. */
   private boolean skipField(long recordEnd) throws IOException {
-    int length = readVarint();
-    int left = Math.max(length, 0);
-    if (origin + next + left > recordEnd) {
-      throw new MalformedRecord("has a key, value or header that extends beyond the record");
-    }
-    while (left > end - next) {
-      left -= end - next;
-      nextChunk();
-    }
-    next += left;
+    int length = readLength(recordEnd);
+    in.skip(Math.max(length, 0));
     return length >= 0;
   }
 
-  private int readVarint() throws IOException {
-    int part = readByte();
-    int value = part & 0x7f;
-    for (int shift = 7; part < 0; shift += 7) {
-      if (shift >= Integer.SIZE) {
-        throw new MalformedRecord("has a varint of more than 5 bytes");
-      }
-      part = readByte();
-      value |= (part & 0x7f) << shift;
+  /** Reads the length of a field, which is negative for null. */
+  private int readLength(long recordEnd) throws IOException {
+    int length = in.readVarint();
+    if (in.position() + Math.max(length, 0) > recordEnd) {
+      throw new MalformedRecord("has a key, value or header that extends beyond the record");
     }
-    return (value >>> 1) ^ -(value & 1);
-  }
-
-  private long readVarlong() throws IOException {
-    int part = readByte();
-    long value = part & 0x7f;
-    for (int shift = 7; part < 0; shift += 7) {
-      if (shift >= Long.SIZE) {
-        throw new MalformedRecord("has a timestamp of more than 10 bytes");
-      }
-      part = readByte();
-      value |= (part & 0x7fL) << shift;
-    }
-    return (value >>> 1) ^ -(value & 1);
-  }
-
-  private byte readByte() throws IOException {
-    if (next == end) {
-      nextChunk();
-    }
-    return bytes[next++];
-  }
-
-  private void nextChunk() throws IOException {
-    if (!in.next()) {
-      throw new MalformedRecord("is missing or incomplete");
-    }
-    bytes = in.bytes();
-    next = in.start();
-    end = in.end();
-    origin = in.decodedBytes() - end;
+    return length;
   }
 
   private static Optional<Flaw> flaw(Kind kind, String text) {

@@ -1,6 +1,5 @@
 package io.dure.log.format;
 
-import io.dure.log.format.BatchRecords.Extent;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
@@ -9,10 +8,6 @@ import java.util.Optional;
  * regardless of their decompressed size.
  */
 public final class RecordWalk {
-  /** No batch size limit, for readers that enforce their own time limit. */
-  private static final Extent ANY_BATCH =
-      new Extent(true, BatchRecords.MAX_RECORD_BYTES, Long.MAX_VALUE);
-
   /** Receives the records. Each method returns whether to continue. */
   public interface Reader {
     boolean record(LogRecord record);
@@ -32,24 +27,24 @@ public final class RecordWalk {
    * transaction markers.
    */
   public static void walk(ByteBuffer batches, long from, Reader reader) {
-    walk(batches, from, ANY_BATCH, false, reader);
+    walk(batches, from, false, false, reader);
   }
 
   /**
-   * Like {@link #walk(ByteBuffer, long, Reader)}, but treats the records of a batch beyond {@link
-   * BatchRecords#MAX_BATCH_BYTES} as unreadable, so that an event loop can call it.
+   * Like {@link #walk(ByteBuffer, long, Reader)}, but treats the records of a batch beyond the size
+   * that a producer may send as unreadable, so that an event loop can call it.
    */
   public static void walkBounded(ByteBuffer batches, long from, Reader reader) {
-    walk(batches, from, Extent.WHOLE_RECORDS, false, reader);
+    walk(batches, from, true, false, reader);
   }
 
   /** Like {@link #walkBounded}, but includes transaction markers. */
   public static void replay(ByteBuffer batches, long from, Reader reader) {
-    walk(batches, from, Extent.WHOLE_RECORDS, true, reader);
+    walk(batches, from, true, true, reader);
   }
 
   private static void walk(
-      ByteBuffer batches, long from, Extent extent, boolean markers, Reader reader) {
+      ByteBuffer batches, long from, boolean isBounded, boolean markers, Reader reader) {
     int at = batches.position();
     boolean proceed = true;
     while (proceed && at < batches.limit()) {
@@ -57,14 +52,15 @@ public final class RecordWalk {
       Optional<TxnMarker> marker =
           control && markers ? ControlBatch.marker(batches, at) : Optional.empty();
       if (BatchFormat.endOffset(batches, at) > from && (!control || marker.isPresent())) {
-        proceed = walkBatch(batches, at, extent, marker, reader);
+        long maxBytes = isBounded ? RecordScanner.maxProducedBytes(batches, at) : Long.MAX_VALUE;
+        proceed = walkBatch(batches, at, maxBytes, marker, reader);
       }
       at += (int) BatchFormat.sizeBytes(batches, at);
     }
   }
 
   private static boolean walkBatch(
-      ByteBuffer batches, int at, Extent extent, Optional<TxnMarker> marker, Reader reader) {
+      ByteBuffer batches, int at, long maxBytes, Optional<TxnMarker> marker, Reader reader) {
     var position =
         new Object() {
           long next = BatchFormat.baseOffset(batches, at);
@@ -74,10 +70,11 @@ public final class RecordWalk {
         BatchRecords.read(
             batches,
             at,
-            extent,
-            record -> {
+            maxBytes,
+            (record, omittedBytes) -> {
               position.next = record.offset() + 1;
-              position.proceed = reader.record(LogRecord.of(record, batches, at, marker));
+              position.proceed =
+                  reader.record(LogRecord.of(record, omittedBytes, batches, at, marker));
               return position.proceed;
             });
     long end = BatchFormat.endOffset(batches, at);

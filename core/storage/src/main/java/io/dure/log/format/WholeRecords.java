@@ -10,14 +10,15 @@ import org.apache.kafka.common.record.internal.DefaultRecord;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.apache.kafka.common.utils.internals.ByteBufferInputStream;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.apache.kafka.common.utils.internals.CloseableIterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the records of a batch with their content, and rejects a record with too many headers
- * before it is decoded. A header of two bytes takes more than a hundred on the heap, so the size of
- * a record alone does not bound its memory.
+ * Decodes the records of a batch with their content. A record that is too large or has too many
+ * headers is {@linkplain AbridgedRecord abridged}. A header of two bytes takes more than a hundred
+ * on the heap, so the size of a record alone does not bound its memory.
  */
 final class WholeRecords implements CloseableIterator<Record> {
   static final int MAX_HEADERS = 65_536;
@@ -25,21 +26,23 @@ final class WholeRecords implements CloseableIterator<Record> {
   private static final int MAX_VARINT_BYTES = 5;
 
   private final DefaultRecordBatch batch;
-  private final int maxRecordBytes;
+  private final long maxBytes;
 
   /** The records if the batch is not compressed. */
   private final ByteBuffer plain;
 
   private final @Nullable InputStream decompressed;
   private int remaining;
+  private long decompressedBytes;
+  private int omittedBytes;
 
   /**
    * @param bytes the bytes of {@code batch}
-   * @param maxRecordBytes the maximum size of a decompressed record
+   * @param maxBytes the maximum total size of the decompressed records
    */
-  WholeRecords(DefaultRecordBatch batch, ByteBuffer bytes, int maxRecordBytes) {
+  WholeRecords(DefaultRecordBatch batch, ByteBuffer bytes, long maxBytes) {
     this.batch = batch;
-    this.maxRecordBytes = maxRecordBytes;
+    this.maxBytes = maxBytes;
     this.plain = bytes.duplicate().position(BatchFormat.HEADER_BYTES);
     this.remaining = BatchFormat.count(bytes, 0);
     if (remaining < 0) {
@@ -59,9 +62,10 @@ final class WholeRecords implements CloseableIterator<Record> {
   @Override
   public Record next() {
     try {
+      omittedBytes = 0;
       ByteBuffer bytes = decompressed == null ? plain : readRecord(decompressed);
       if (headerCount(bytes) > MAX_HEADERS) {
-        throw new InvalidRecordException("a record has more than " + MAX_HEADERS + " headers");
+        bytes = abridge(new ByteBufferInputStream(bytes), ByteUtils.readVarint(bytes));
       }
       boolean hasAppendTime = batch.timestampType() == TimestampType.LOG_APPEND_TIME;
       Record record =
@@ -82,12 +86,27 @@ final class WholeRecords implements CloseableIterator<Record> {
     }
   }
 
+  /** Returns the number of bytes that the last record lacks. It is positive if it is abridged. */
+  int omittedBytes() {
+    return omittedBytes;
+  }
+
+  private ByteBuffer abridge(InputStream in, int length) throws IOException {
+    ByteBuffer bytes = AbridgedRecord.read(in, length);
+    omittedBytes = Math.max(1, length - bytes.remaining());
+    return bytes;
+  }
+
   /** Returns the next record, including its length. */
   private ByteBuffer readRecord(InputStream in) throws IOException {
     int length = ByteUtils.readVarint(in);
-    if (length < 0 || length > maxRecordBytes) {
-      throw new InvalidRecordException(
-          "the record size %d is not between 0 and %d bytes".formatted(length, maxRecordBytes));
+    decompressedBytes += length;
+    if (length < 0) {
+      throw new InvalidRecordException("the record size " + length + " is negative");
+    } else if (decompressedBytes > maxBytes) {
+      throw new InvalidRecordException("the records expand to more than " + maxBytes + " bytes");
+    } else if (length > BatchRecords.MAX_RECORD_BYTES) {
+      return abridge(in, length);
     }
     ByteBuffer bytes = ByteBuffer.allocate(MAX_VARINT_BYTES + length);
     ByteUtils.writeVarint(length, bytes);

@@ -6,8 +6,7 @@ import io.dure.base.Check;
  * The compaction settings of a log.
  *
  * @param enabled whether the log is compacted
- * @param minDirtyRatio the minimum fraction of cleanable bytes that must be dirty for a compaction
- *     to be due
+ * @param minDirtyRatio a compaction is due if a larger fraction of the cleanable bytes is dirty
  * @param minLagMs the minimum time that a record remains uncompacted
  * @param maxLagMs the maximum time that a record waits for compaction, regardless of the dirty
  *     ratio

@@ -1,5 +1,6 @@
 package io.dure.log.format;
 
+import com.github.luben.zstd.ZstdCompressCtx;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;
@@ -23,6 +24,10 @@ public final class HostileBatches {
   private HostileBatches() {}
 
   public static Stream<Arguments> all() {
+    return Stream.concat(malformed(), oversized());
+  }
+
+  public static Stream<Arguments> malformed() {
     return Stream.of(
         Arguments.of("uncompressed records marked gzip", notGzip()),
         Arguments.of("uncompressed records marked snappy", marked(2, new byte[50])),
@@ -39,7 +44,11 @@ public final class HostileBatches {
         Arguments.of("a repeated offset", gzip(3, RawBatches.records(0, 0, 0))),
         Arguments.of("records that are compressed twice", gzip(1, oneRecordInGzip())),
         Arguments.of("a stream that is cut short", marked(1, Arrays.copyOf(oneRecordInGzip(), 20))),
-        Arguments.of("empty gzip members that overflow the stack", marked(1, emptyMembers())),
+        Arguments.of("empty gzip members that overflow the stack", marked(1, emptyMembers())));
+  }
+
+  private static Stream<Arguments> oversized() {
+    return Stream.of(
         Arguments.of("a record of 200 MB", compressed(new byte[200_000_000])),
         Arguments.of(
             "many records of 10 MB each",
@@ -50,6 +59,16 @@ public final class HostileBatches {
   /** Returns a batch of one record that is marked as compressed but is not. */
   public static ByteBuffer notGzip() {
     return marked(1, new byte[50]);
+  }
+
+  /** Returns a zstd batch that repeats data from up to 128 MiB before. */
+  public static ByteBuffer withLongWindow(SimpleRecord... records) {
+    ByteBuffer plain = MemoryRecords.withRecords(Compression.NONE, records).buffer();
+    byte[] bytes = new byte[plain.remaining() - BatchFormat.HEADER_BYTES];
+    plain.get(BatchFormat.HEADER_BYTES, bytes);
+    try (var zstd = new ZstdCompressCtx()) {
+      return RawBatches.batch(RawBatches.ZSTD, records.length, zstd.setLong(27).compress(bytes));
+    }
   }
 
   private static ByteBuffer gzip(int count, byte[] plain) {

@@ -302,8 +302,8 @@ class LogSettingsTest {
     log.appendAsLeader(LogFixture.batch(1, 200, 61_000), EPOCH, 0);
     LogFixture.flush(log);
 
-    assertThat(log.compactionDemand(7, 80_999).priority()).isLessThanOrEqualTo(1);
-    assertThat(log.compactionDemand(7, 81_000).priority()).isGreaterThan(1);
+    assertThat(log.compactionDemand(7, 81_000).priority()).isLessThanOrEqualTo(1);
+    assertThat(log.compactionDemand(7, 81_001).priority()).isGreaterThan(1);
   }
 
   @Test

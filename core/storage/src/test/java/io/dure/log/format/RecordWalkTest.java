@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
@@ -21,7 +24,9 @@ class RecordWalkTest {
       new RecordWalk.Reader() {
         @Override
         public boolean record(LogRecord record) {
-          visited.add(StandardCharsets.UTF_8.decode(record.value().orElseThrow()).toString());
+          ByteBuffer shown = (record.isAbridged() ? record.key() : record.value()).orElseThrow();
+          visited.add(StandardCharsets.UTF_8.decode(shown).toString());
+          record.headers().forEach(it -> visited.add("header " + it.key()));
           return !visited.getLast().equals("enough");
         }
 
@@ -53,16 +58,30 @@ class RecordWalkTest {
   }
 
   @Test
-  void oversizedRecordIsSkippedWithRestOfBatch() {
+  void oversizedRecordKeepsItsKeyAndSmallHeadersAndHidesNoOtherRecord() {
+    Header[] headers = {new RecordHeader("large", new byte[2 << 20]), new RecordHeader("h", null)};
+    var giant = new SimpleRecord(1, bytes("key"), new byte[GIANT_BYTES], headers);
+    Compression zstd = Compression.zstd().build();
     ByteBuffer stored =
         batches(
-            batch(0, bytes("a"), new byte[GIANT_BYTES], bytes("lost with it")),
-            batch(3, bytes("b")));
-    assertThat(stored.remaining()).isLessThan(GIANT_BYTES / 1_000);
+            MemoryRecords.withRecords(zstd, giant, giant, giant, new SimpleRecord(bytes("a"))),
+            batch(4, bytes("b")));
 
-    RecordWalk.walk(stored, 0, all);
+    RecordWalk.walkBounded(stored, 0, all);
 
-    assertThat(visited).containsExactly("a", "unreadable 1 to 3", "b");
+    assertThat(visited)
+        .containsExactly("key", "header h", "key", "header h", "key", "header h", "a", "b");
+  }
+
+  @Test
+  void boundedWalkEndsAtTheSizeThatAProducerMaySend() {
+    var giant = new SimpleRecord(1, bytes("key"), new byte[GIANT_BYTES]);
+    SimpleRecord[] records = Collections.nCopies(9, giant).toArray(SimpleRecord[]::new);
+
+    RecordWalk.walkBounded(
+        MemoryRecords.withRecords(Compression.zstd().build(), records).buffer(), 0, all);
+
+    assertThat(visited).hasSize(8).endsWith("key", "unreadable 7 to 9");
   }
 
   @Test

@@ -24,18 +24,23 @@ class WholeRecordsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"none", "gzip"})
-  void recordWithTooManyHeadersIsNotDecoded(String codec) {
+  void recordWithTooManyHeadersIsAbridged(String codec) {
     ByteBuffer batch =
         MemoryRecords.withRecords(
                 Compression.of(codec).build(),
                 withHeaders(WholeRecords.MAX_HEADERS),
-                withHeaders(WholeRecords.MAX_HEADERS + 1))
+                withHeaders(WholeRecords.MAX_HEADERS + 1),
+                withHeaders(1))
             .buffer();
-    List<Integer> counts = new ArrayList<>();
+    List<String> seen = new ArrayList<>();
     Optional<String> flaw =
         BatchRecords.read(
-            batch, 0, BatchRecords.Extent.WHOLE_RECORDS, it -> counts.add(it.headers().length));
-    assertThat(counts).containsExactly(WholeRecords.MAX_HEADERS);
-    assertThat(flaw).contains("a record has more than 65536 headers");
+            batch,
+            0,
+            Long.MAX_VALUE,
+            (it, omittedBytes) ->
+                seen.add(it.headers().length + (omittedBytes > 0 ? " of more" : "")));
+    assertThat(seen).containsExactly("65536", "65536 of more", "1");
+    assertThat(flaw).isEmpty();
   }
 }

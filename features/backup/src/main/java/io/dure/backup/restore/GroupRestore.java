@@ -189,7 +189,9 @@ public final class GroupRestore {
           @Override
           public boolean record(LogRecord record) {
             try {
-              positions.replay(record);
+              if (!record.isAbridged()) {
+                positions.replay(record);
+              }
             } catch (MalformedData _) {
               // No coordinator has written it.
             }

@@ -166,9 +166,9 @@ final class DeadLetterBatch implements RecordWalk.Reader {
       added++;
     } else if (!copies) {
       add(Optional.empty(), Optional.empty(), headers(groups));
-    } else if (record.contentBytes() <= limit) {
+    } else if (record.contentBytes() <= limit && !record.isAbridged()) {
       add(record.key(), record.value(), headers(record.headers()));
-    } else if (record.contentBytes() - sizeOf(record.value()) <= limit) {
+    } else if (record.contentBytes() - record.omittedBytes() - sizeOf(record.value()) <= limit) {
       addIncomplete(record.key(), record.headers(), "The value is too large to copy.");
     } else {
       addIncomplete(Optional.empty(), groups, "The record is too large to copy.");

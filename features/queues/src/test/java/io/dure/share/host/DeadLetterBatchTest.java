@@ -19,6 +19,8 @@ import java.util.Optional;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DeadLetterBatchTest {
   private static final int MAX_BYTES = 1 << 20;
@@ -66,9 +68,10 @@ class DeadLetterBatchTest {
     assertThat(incomplete).isZero();
   }
 
-  @Test
-  void valueThatExpandsTooFarIsDroppedAndReported() {
-    Record letter = first(letter("g", true, source(17 << 20, 4)).orElseThrow());
+  @ParameterizedTest
+  @ValueSource(ints = {17, 33})
+  void valueThatExpandsTooFarIsDroppedAndReported(int mib) {
+    Record letter = first(letter("g", true, source(mib << 20, 4)).orElseThrow());
 
     assertThat(letter.hasValue()).isFalse();
     assertThat(letter.keySize()).isEqualTo(3);

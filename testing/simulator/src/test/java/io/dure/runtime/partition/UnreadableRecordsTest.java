@@ -6,6 +6,8 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.log.format.HostileBatches;
 import io.dure.log.format.LogFixture;
+import io.dure.rpc.CompactionBacklog;
+import io.dure.runtime.partition.api.PartitionMetrics;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.Locate;
@@ -70,7 +72,7 @@ class UnreadableRecordsTest {
 
   @Test
   @Tag("slow")
-  void compactionSkipsUnreadableBatch() {
+  void compactionSkipsAndReportsUnreadableBatch() {
     PartitionId partition =
         topic(
             Map.of(
@@ -89,5 +91,10 @@ class UnreadableRecordsTest {
     assertThat(client.read(client.awaitLeader(partition), partition, oneBatch))
         .isInstanceOfSatisfying(
             ReadOutcome.Found.class, found -> assertThat(found.slice().from()).isEqualTo(1));
+    var metrics = new SimClient.Pending<PartitionMetrics>();
+    cluster.alive().iterator().next().node().collectMetrics(Runnable::run, metrics);
+    client.awaitResponse(metrics);
+    assertThat(metrics.get().compaction().retained())
+        .containsExactly(new CompactionBacklog.Retained(partition, 1));
   }
 }

@@ -154,7 +154,7 @@ final class CompactionRun {
         .ifPresent(batch ->
             LOG.warn(
                 "partition {}: cannot decode the records of the batch at offset {} ({});"
-                    + " compaction retains such batches unchanged",
+                    + " compaction retains it and all later tombstones",
                 host.id(),
                 batch.offset(),
                 batch.reason()));

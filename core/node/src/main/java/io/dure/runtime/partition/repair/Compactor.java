@@ -6,6 +6,7 @@ import io.dure.log.compaction.Compaction;
 import io.dure.log.compaction.CompactionDemand;
 import io.dure.log.compaction.CompactionLimits;
 import io.dure.rpc.CompactionBacklog;
+import io.dure.rpc.CompactionBacklog.Retained;
 import io.dure.runtime.host.DeviceLoads;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.partition.api.CopiedLogs.Compactable;
@@ -65,6 +66,9 @@ public final class Compactor {
 
   /** The logs that wait for a load. They keep their place in the backlog. */
   private final Set<ReplicaHost> loading = new HashSet<>(0);
+
+  /** The offset of the first batch that the last complete compaction of a log could not decode. */
+  private final Map<ReplicaHost, Long> retained = new LinkedHashMap<>(0);
 
   private boolean busy;
 
@@ -134,6 +138,12 @@ public final class Compactor {
     earlyCheckMs = Long.MAX_VALUE;
     uncompactable.entrySet().removeIf(it -> it.getKey().isClosed() || it.getValue() <= nowMs);
     allowed.keySet().removeIf(ReplicaHost::isClosed);
+    retained
+        .entrySet()
+        .removeIf(it ->
+            it.getKey().isClosed()
+                || !isEnabled(it.getKey())
+                || it.getKey().log().history().start() > it.getValue());
     requestedEnds
         .entrySet()
         .removeIf(each ->
@@ -180,7 +190,11 @@ public final class Compactor {
                   log.demand().dirtyBytes(),
                   nowMs - log.sinceMs(),
                   lacksSpace ? 1 : 0,
-                  failed ? 1 : 0));
+                  failed ? 1 : 0,
+                  List.of()));
+    }
+    for (var each : retained.entrySet()) {
+      sum = sum.plus(CompactionBacklog.of(new Retained(each.getKey().id(), each.getValue())));
     }
     return sum;
   }
@@ -290,7 +304,7 @@ public final class Compactor {
             host,
             compaction.get(),
             new CompactionRun.Space(spaceBytes, demand.groupBytes(), preferred),
-            outcome -> onEnded(host, outcome)));
+            outcome -> onEnded(host, compaction.get(), outcome)));
   }
 
   /**
@@ -302,11 +316,13 @@ public final class Compactor {
     return Math.max(demand.groupBytes(), share) * 3 / 2;
   }
 
-  private void onEnded(ReplicaHost host, CompactionRun.Outcome outcome) {
+  private void onEnded(ReplicaHost host, Compaction compaction, CompactionRun.Outcome outcome) {
     busy = false;
     switch (outcome) {
       case COMPLETED -> {
         due.remove(host);
+        retained.remove(host);
+        compaction.unreadable().ifPresent(batch -> retained.put(host, batch.offset()));
         // Another log may need compaction, or this log may need another pass.
         checkSoon();
       }
