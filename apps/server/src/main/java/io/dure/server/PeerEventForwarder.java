@@ -9,7 +9,6 @@ import io.dure.runtime.host.PeerComparedClock;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.server.bootstrap.Admission;
 import io.dure.server.bootstrap.NodeIdentity;
-import io.dure.server.bootstrap.ReplacementCheck;
 import io.dure.wire.JoinRequest;
 import io.dure.wire.PeerHello;
 import java.util.Optional;
@@ -66,7 +65,10 @@ final class PeerEventForwarder implements PeerEvents {
     void onConnected(NodeId peer);
 
     /** Called with the reason why a peer does not belong to this broker's cluster. */
-    void onMembershipRejected(String reason);
+    void onMembershipRejected(Optional<PeerHello> peer, String reason);
+
+    /** See {@link PeerEvents#onIncomingRejected}. */
+    void onIncomingRejected(PeerHello peer);
 
     /** See {@link PeerEvents#onAuthenticationFailed}. */
     void onRejected(Endpoint address, String reason);
@@ -136,8 +138,7 @@ final class PeerEventForwarder implements PeerEvents {
   @Override
   public Optional<String> rejection(PeerHello peer) {
     ClusterImage image = opened.map(Node::image).orElse(ClusterImage.EMPTY);
-    return Admission.rejection(identity.meta(), image, clock.wallMs(), peer)
-        .or(() -> ReplacementCheck.rejection(identity.hello(), identity.meta().members(), peer));
+    return Admission.rejection(identity.meta(), image, clock.wallMs(), peer);
   }
 
   @Override
@@ -161,8 +162,13 @@ final class PeerEventForwarder implements PeerEvents {
   }
 
   @Override
-  public void onHelloRejected(String reason) {
-    listener.onMembershipRejected(reason);
+  public void onHelloRejected(Optional<PeerHello> peer, String reason) {
+    listener.onMembershipRejected(peer, reason);
+  }
+
+  @Override
+  public void onIncomingRejected(PeerHello peer) {
+    listener.onIncomingRejected(peer);
   }
 
   @Override

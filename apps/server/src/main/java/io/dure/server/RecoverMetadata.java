@@ -31,6 +31,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -361,7 +362,7 @@ final class RecoverMetadata {
                     ClusterIds.text(target.cluster())));
     meta.withCluster(target.cluster())
         .withVoters(List.of(target.node()))
-        .withMembers(List.of(target.address().toString()))
+        .withMembers(Map.of(target.node(), target.address()))
         .write(disk);
     MetadataRecovery.deleteMetadata(disk);
     commandOutput.line(DONE);

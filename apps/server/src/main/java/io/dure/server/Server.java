@@ -26,14 +26,17 @@ import io.dure.runtime.storage.MachineMemory;
 import io.dure.runtime.storage.SpareMemory;
 import io.dure.server.bootstrap.ClusterEntry;
 import io.dure.server.bootstrap.ClusterEntry.Task;
+import io.dure.server.bootstrap.ForeignPeers;
 import io.dure.server.bootstrap.InitialResources;
 import io.dure.server.bootstrap.Members;
+import io.dure.server.bootstrap.Membership;
 import io.dure.server.bootstrap.NodeIdentity;
 import io.dure.server.bootstrap.NodeStarter;
 import io.dure.server.bootstrap.OnlyVoterCheck;
 import io.dure.server.config.Config;
 import io.dure.server.directory.AuditFile;
 import io.dure.server.directory.CompressionLibraries;
+import io.dure.server.directory.DirectoryRecord;
 import io.dure.server.directory.DirectoryWatch;
 import io.dure.server.directory.DivergedMarker;
 import io.dure.server.directory.LocalClusterData;
@@ -95,6 +98,7 @@ final class Server {
   private final BlockingQueue<Task> tasks = new LinkedBlockingQueue<>(TASK_QUEUE_CAPACITY);
 
   private final MemoryBudgets memory;
+  private final DirectoryRecord directoryRecord;
   private final FileDisk disk;
   private final ServerSecurity security;
   private final ServerListeners listeners;
@@ -136,10 +140,12 @@ final class Server {
     initialResources = new InitialResources(config);
     Path data = Path.of(config.get(NodeKeys.LOG_DIRS));
     LocalClusterData.warning(data).ifPresent(log::warn);
+    directoryRecord =
+        DirectoryRecord.open(data, System.getenv(), Membership.hasSeveralFounders(config));
     disk = FileDisk.open(data);
     DirectoryWatch.start(disk.directory(), this::onDirectoryDisplaced);
     DivergedMarker.rejectIfPresent(disk, disk.path());
-    security = ServerSecurity.open(config, disk, clock);
+    security = ServerSecurity.open(config, disk, directoryRecord, clock);
     listeners = new ServerListeners(config, new NodeUsers(() -> node), clock);
     var process = new UUID(rng.nextLong(), rng.nextLong());
     unprotectedAddresses = listeners.unprotectedAddresses(config.authorizer().isPresent());
@@ -176,6 +182,9 @@ final class Server {
     entry = new ClusterEntry(config, identity, listeners, clock, new EntryHost());
     entry.bind(threads.sockets());
     onlyVoterCheck = entry.onlyVoterCheck();
+    if (!onlyVoterCheck.requiresMember()) {
+      directoryRecord.checkStartAlone(identity.meta());
+    }
     starter = new NodeStarter(onlyVoterCheck, clock);
     startupLog = new StartupLog(config, disk, identity, entry, starter, peerEvents);
     certificates = new CertificateRefresh(listeners, console, threads.first());
@@ -251,8 +260,8 @@ final class Server {
       post(() -> {
         onlyVoterCheck.onOutdated();
         if (starter.hasDiverged()) {
-          DivergedMarker.write(disk);
-          DivergedMarker.rejectIfPresent(disk, disk.path());
+          throw DivergedMarker.write(
+              disk, disk.path(), "another broker has seen a newer state of this broker");
         }
       });
     }
@@ -266,8 +275,20 @@ final class Server {
     }
 
     @Override
-    public void onMembershipRejected(String reason) {
-      Server.this.onMembershipRejected(reason);
+    public void onMembershipRejected(Optional<PeerHello> peer, String reason) {
+      post(() -> Server.this.onMembershipRejected(peer, reason));
+    }
+
+    @Override
+    public void onIncomingRejected(PeerHello peer) {
+      if (ForeignPeers.isClaimedBy(identity.meta(), identity.hello(), peer)) {
+        String claim =
+            "broker %d at %s belongs to another cluster, which has a broker with this ID and address"
+                .formatted(peer.node().value(), peer.endpoint());
+        post(() -> {
+          throw DivergedMarker.write(disk, disk.path(), claim);
+        });
+      }
     }
 
     @Override
@@ -318,8 +339,11 @@ final class Server {
     }
 
     @Override
-    public void open(Optional<UUID> cluster, List<NodeId> voters) {
+    public void open(Optional<UUID> cluster, List<NodeId> voters) throws ConfigException {
       MetaProperties meta = identity.meta();
+      if (cluster.isEmpty() && meta.voters().isEmpty()) {
+        directoryRecord.checkFounding();
+      }
       openNode(cluster.map(meta::withCluster).orElse(meta), voters);
     }
   }
@@ -429,6 +453,7 @@ final class Server {
       storeIdentity(identity.meta().withCluster(image.clusterId().get()));
     }
     members.onImage(image);
+    directoryRecord.update(identity.meta(), disk.directory());
     int connections = config.get(NetworkKeys.MAX_CONNECTIONS);
     listeners.setMaxConnections(
         connectionLimit.limitFor(
@@ -483,16 +508,16 @@ final class Server {
   }
 
   /**
-   * Handles a rejection by a peer, which is fatal during startup. Later it is only logged, unless
-   * this node was just started with {@code --cluster} or {@code --join}.
+   * Handles a rejection by a peer, which can be fatal during startup. Later it is only logged,
+   * unless this node was just started with {@code --cluster} or {@code --join}.
    */
-  private void onMembershipRejected(String reason) {
+  private void onMembershipRejected(Optional<PeerHello> peer, String reason)
+      throws ConfigException {
     boolean namedOthers = config.isGiven(NodeKeys.CLUSTER) || config.isGiven(NodeKeys.JOIN);
-    post(() -> {
-      if (!serving || (namedOthers && clock.nowMs() - startedMs < STARTING_MS)) {
-        throw new ConfigException(reason);
-      }
-      log.warn("{}", reason);
-    });
+    boolean starting = !serving || (namedOthers && clock.nowMs() - startedMs < STARTING_MS);
+    if (starting && ForeignPeers.mayEndStartup(identity.meta(), peer)) {
+      throw new ConfigException(reason);
+    }
+    log.warn("{}", reason);
   }
 }

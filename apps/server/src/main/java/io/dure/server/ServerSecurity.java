@@ -11,6 +11,7 @@ import io.dure.broker.request.JoinTokens;
 import io.dure.config.ConfigException;
 import io.dure.config.SecurityKeys;
 import io.dure.net.tls.TlsSettings;
+import io.dure.pki.JoinToken;
 import io.dure.pki.SecurityDirectory;
 import io.dure.rpc.PeerRequest;
 import io.dure.runtime.peer.RequestHandlers;
@@ -20,6 +21,7 @@ import io.dure.server.config.Config;
 import io.dure.server.config.ListenerConfig;
 import io.dure.server.config.SecureSettings;
 import io.dure.server.directory.DataDirectory;
+import io.dure.server.directory.DirectoryRecord;
 import io.dure.server.directory.MetaProperties;
 import io.dure.server.secure.AdminAccount;
 import io.dure.server.secure.CaRequestHandler;
@@ -58,7 +60,8 @@ public final class ServerSecurity {
   }
 
   /** Creates or fetches any missing certificates that the settings refer to. */
-  public static ServerSecurity open(Config config, FileDisk disk, Clock clock)
+  public static ServerSecurity open(
+      Config config, FileDisk disk, DirectoryRecord record, Clock clock)
       throws ConfigException, InterruptedException {
     if (!config.get(SecurityKeys.SECURE)) {
       // The settings were derived from the directory before it was locked.
@@ -71,10 +74,16 @@ public final class ServerSecurity {
     }
     SecureSettings.requireTls(config);
     Optional<MetaProperties> owner = DataDirectory.owner(disk, disk.path());
+    Optional<JoinToken> token = SecureSettings.token(config);
+    if (owner.isEmpty()
+        && token.isEmpty()
+        && !SecurityDirectory.in(disk.directory().access()).exists()) {
+      record.checkFounding(); // a new CA would prevent a later start with a token
+    }
     NodeSecurity security =
         NodeSecurity.open(
             disk.directory(),
-            SecureSettings.token(config),
+            token,
             Membership.tokenAddresses(config, owner),
             owner.isEmpty(),
             clock);

@@ -199,8 +199,11 @@ final class ToyServer implements AutoCloseable {
     }
 
     @Override
-    public void onHelloRejected(String reason) {
+    public void onHelloRejected(Optional<PeerHello> peer, String reason) {
       events.add("refused " + reason);
     }
+
+    @Override
+    public void onIncomingRejected(PeerHello peer) {}
   }
 }

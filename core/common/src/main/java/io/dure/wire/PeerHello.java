@@ -8,6 +8,8 @@ import io.dure.codec.FieldReader;
 import io.dure.codec.FieldWriter;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -30,6 +32,8 @@ import java.util.function.Consumer;
  *     ignore this field.
  * @param configuredClusterId the node's {@code cluster.id} setting. Nodes of earlier releases do
  *     not send this field and ignore it.
+ * @param members the addresses that the other brokers of the node's cluster have registered, as far
+ *     as the node knows them. Nodes of earlier releases do not send this field and ignore it.
  * @param versions the peer protocol versions that the node supports
  * @param forReplication whether the request opens a replication connection rather than the control
  *     connection
@@ -47,6 +51,7 @@ public record PeerHello(
     Optional<UUID> missing,
     List<ListenerAddress> furtherListeners,
     Optional<String> configuredClusterId,
+    Map<NodeId, String> members,
     Versions versions,
     boolean forReplication) {
   public static final short API_KEY = 10_000;
@@ -112,6 +117,7 @@ public record PeerHello(
         Optional.empty(),
         List.of(),
         Optional.empty(),
+        Map.of(),
         Versions.CURRENT,
         false);
   }
@@ -121,6 +127,7 @@ public record PeerHello(
     voters = List.copyOf(voters);
     features = List.copyOf(features);
     furtherListeners = List.copyOf(furtherListeners);
+    members = Map.copyOf(members);
   }
 
   /**
@@ -162,6 +169,28 @@ public record PeerHello(
    */
   public boolean isIdClaim() {
     return cluster.isEmpty() && dataDirectoryHistory.processes().isEmpty();
+  }
+
+  /** Returns whether the sender has founded its cluster alone, or is doing so. */
+  public boolean isOnlyFounder() {
+    return voters.equals(List.of(node));
+  }
+
+  /** Returns whether the sender's cluster has registered the ID of {@code other} at its address. */
+  public boolean lists(PeerHello other) {
+    String registered = members.get(other.node);
+    return registered != null
+        && normalized(registered).equals(normalized(other.endpoint.toString()));
+  }
+
+  /** Removes the differences in spelling that need no name lookup. */
+  private static String normalized(String address) {
+    return address.toLowerCase(Locale.ROOT).replaceFirst("^localhost:", "127.0.0.1:");
+  }
+
+  /** Returns a copy with the addresses of the other brokers. */
+  public PeerHello withMembers(Map<NodeId, String> others) {
+    return copy(to -> to.members = others);
   }
 
   /** Returns a copy with the cluster ID and the voters, once they are known. */
@@ -222,6 +251,7 @@ public record PeerHello(
     Optional<UUID> missing = missing();
     List<ListenerAddress> listeners = furtherListeners();
     Optional<String> clusterId = configuredClusterId();
+    Map<NodeId, String> members = members();
     boolean forReplication = forReplication();
   }
 
@@ -241,6 +271,7 @@ public record PeerHello(
         to.missing,
         to.listeners,
         to.clusterId,
+        to.members,
         versions,
         to.forReplication);
   }

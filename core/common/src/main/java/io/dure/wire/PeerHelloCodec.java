@@ -12,6 +12,7 @@ import io.dure.codec.Tag;
 import io.dure.wire.PeerHello.Versions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -27,14 +28,16 @@ final class PeerHelloCodec {
   record Extension(
       Versions versions,
       @Tag(0) Optional<String> configuredClusterId,
-      @Tag(1) boolean forReplication) {}
+      @Tag(1) boolean forReplication,
+      @Tag(2) Map<NodeId, String> members) {}
 
   /** A node whose hello has no extension supports only the version in the header. */
   private static final Extension NO_EXTENSION =
       new Extension(
           new Versions(PeerHello.HANDSHAKE_VERSION, PeerHello.HANDSHAKE_VERSION),
           Optional.empty(),
-          false);
+          false,
+          Map.of());
 
   private PeerHelloCodec() {}
 
@@ -51,7 +54,11 @@ final class PeerHelloCodec {
     list(out, hello.furtherListeners(), it -> endpoint(out.string(it.name()), it.address()));
     Schema.of(Extension.class)
         .write(
-            new Extension(hello.versions(), hello.configuredClusterId(), hello.forReplication()),
+            new Extension(
+                hello.versions(),
+                hello.configuredClusterId(),
+                hello.forReplication(),
+                hello.members()),
             out);
   }
 
@@ -90,6 +97,7 @@ final class PeerHelloCodec {
         missing,
         listeners,
         extension.configuredClusterId(),
+        extension.members(),
         extension.versions(),
         extension.forReplication());
   }

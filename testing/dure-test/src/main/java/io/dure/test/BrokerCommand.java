@@ -89,6 +89,8 @@ public final class BrokerCommand {
     builder
         .environment()
         .merge("DURE_JVM_OPTS", String.join(" ", jvmOptions), (users, ours) -> ours + " " + users);
+    // Tests use temporary directories, which must leave nothing in the user's home directory.
+    builder.environment().put("DURE_DIRECTORY_RECORDS", "off");
     return builder;
   }
 

@@ -5,6 +5,7 @@ import static io.dure.text.ProgramName.DURE;
 import io.dure.cli.terminal.CommandException;
 import io.dure.config.ConfigException;
 import io.dure.config.file.SettingsFile;
+import io.dure.config.file.UserFiles;
 import io.dure.text.SimilarName;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,8 +3,8 @@ package io.dure.cli.group;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dure.cli.client.Profiles;
-import io.dure.cli.client.UserFiles;
 import io.dure.cli.terminal.CommandException;
+import io.dure.config.file.UserFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

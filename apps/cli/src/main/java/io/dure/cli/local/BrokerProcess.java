@@ -1,6 +1,7 @@
 package io.dure.cli.local;
 
 import io.dure.cli.terminal.CommandException;
+import io.dure.config.file.UserFiles;
 import io.dure.pki.PrivateFiles;
 import io.dure.text.ShellWord;
 import java.io.BufferedReader;
@@ -43,10 +44,10 @@ public final class BrokerProcess {
     this.command = List.copyOf(command);
     this.log = log;
     this.logStart = log.toFile().length();
-    this.process =
-        new ProcessBuilder(command)
-            .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
-            .start();
+    var builder = new ProcessBuilder(command);
+    // The brokers share one parent directory, and deleting it is the way to start afresh.
+    builder.environment().put(UserFiles.DIRECTORY_RECORDS, "off");
+    this.process = builder.redirectError(ProcessBuilder.Redirect.appendTo(log.toFile())).start();
   }
 
   /**

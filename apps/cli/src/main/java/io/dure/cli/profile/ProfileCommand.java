@@ -4,7 +4,6 @@ import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
 import io.dure.cli.client.Profiles;
-import io.dure.cli.client.UserFiles;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.OutputFormat;
 import io.dure.cli.terminal.SettingWarnings;
@@ -12,6 +11,7 @@ import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.config.ConfigException;
+import io.dure.config.file.UserFiles;
 import io.dure.text.Json;
 import java.io.IOException;
 import java.nio.file.Files;

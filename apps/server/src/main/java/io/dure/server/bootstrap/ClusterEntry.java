@@ -57,7 +57,7 @@ public final class ClusterEntry {
      *
      * @param cluster the cluster ID reported by a peer, if any
      */
-    void open(Optional<UUID> cluster, List<NodeId> voters);
+    void open(Optional<UUID> cluster, List<NodeId> voters) throws ConfigException;
   }
 
   /** The components that are used when Kafka's voter list is configured. */
@@ -132,11 +132,13 @@ public final class ClusterEntry {
   }
 
   /** Connects to the known addresses, and opens the node if its voters are known. */
-  public void start() {
+  public void start() throws ConfigException {
     host.dialStored(stored);
     configured.forEach(host::dial);
     listed.ifPresent(parts -> parts.discovery().start(new LocatorResults(parts)));
-    source.voters().ifPresent(voters -> host.open(Optional.empty(), voters));
+    if (source.voters().isPresent()) {
+      host.open(Optional.empty(), source.voters().orElseThrow());
+    }
   }
 
   /** Returns the delay between starting the listeners and calling {@link #onMemberWaitExpired}. */
@@ -147,7 +149,7 @@ public final class ClusterEntry {
   }
 
   /** Allows a new sole voter to create its cluster, unless an existing member has connected. */
-  public void onMemberWaitExpired() {
+  public void onMemberWaitExpired() throws ConfigException {
     if (listed.isPresent() && listed.get().membership().onNoMemberConnected()) {
       host.open(Optional.empty(), source.voters().orElseThrow());
     }
@@ -217,7 +219,8 @@ public final class ClusterEntry {
 
   /**
    * Throws if rejections by peers mean that startup cannot succeed. An existing member gives up
-   * only if a majority of the other members reject it and none accepts it.
+   * only if a majority of the other members reject it and none accepts it. One rejection never
+   * suffices, because it may come from a foreign broker at a member's address.
    */
   public void checkRejections() throws ConfigException {
     boolean accepted = source.voters().isPresent() && !host.connected().isEmpty();
@@ -225,7 +228,8 @@ public final class ClusterEntry {
       return;
     }
     int members = Math.max(identity.meta().members().size(), identity.meta().voters().size() - 1);
-    rejections.check(returning ? members / 2 + 1 : source.fatalRejections(), clock.nowMs());
+    int majority = Math.max(members / 2 + 1, identity.meta().hasPeers() ? 2 : 1);
+    rejections.check(returning ? majority : source.fatalRejections(), clock.nowMs());
   }
 
   public void onServing() {

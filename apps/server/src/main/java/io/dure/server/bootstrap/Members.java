@@ -6,12 +6,11 @@ import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.net.peer.PeerLinks;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
 /**
  * Passes the addresses of the other brokers from the metadata to the links, and stores them for the
- * next startup. Confined to the main thread.
+ * next startup and for the hellos. Confined to the main thread.
  */
 public final class Members {
   private final NodeIdentity identity;
@@ -40,9 +39,9 @@ public final class Members {
     known = others;
     wasCurrent = isCurrent;
     peers.onMembers(others, isCurrent);
-    List<String> addresses = others.values().stream().map(Endpoint::toString).toList();
-    if (!addresses.isEmpty()) {
-      identity.store(identity.meta().withMembers(addresses));
+    if (!others.isEmpty()) {
+      identity.store(identity.meta().withMembers(others));
+      peers.setHello(identity.hello());
     }
   }
 }

@@ -96,6 +96,12 @@ public final class Membership implements VoterSource {
     return Optional.of(List.copyOf(ids));
   }
 
+  /** Returns whether the settings list several founders, so that none founds a cluster alone. */
+  public static boolean hasSeveralFounders(Config config) {
+    return config.list(NodeKeys.CLUSTER).size() > 1
+        || config.voters().filter(list -> list.voters().size() > 1).isPresent();
+  }
+
   /** Returns the addresses specified with {@code --cluster}. */
   public static List<Endpoint> founderAddresses(Config config) throws ConfigException {
     return founders(config.list(NodeKeys.CLUSTER)).stream().map(Founder::address).toList();

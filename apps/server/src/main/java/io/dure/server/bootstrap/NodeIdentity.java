@@ -116,6 +116,7 @@ public final class NodeIdentity {
   private PeerHello helloFrom(Endpoint address) {
     return new PeerHello(meta.node(), process, meta.cluster(), address, founders, meta.voters())
         .withFeatures(Feature.supported())
+        .withMembers(meta.membersById())
         .withHistory(dataDirectoryHistory)
         .withConfiguredClusterId(configuredClusterId);
   }
@@ -150,7 +151,7 @@ public final class NodeIdentity {
       meta = now;
       meta.write(disk);
     }
-    hello = hello.with(meta.cluster(), meta.voters());
+    hello = hello.with(meta.cluster(), meta.voters()).withMembers(meta.membersById());
   }
 
   /**

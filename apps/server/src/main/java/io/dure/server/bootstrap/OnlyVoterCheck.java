@@ -64,6 +64,11 @@ public final class OnlyVoterCheck {
     outdated = true;
   }
 
+  /** Returns whether the broker waits for a member, however long that takes. */
+  public boolean requiresMember() {
+    return requiresMember;
+  }
+
   boolean isOutdated() {
     return outdated;
   }

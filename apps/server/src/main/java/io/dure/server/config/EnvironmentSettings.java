@@ -4,6 +4,7 @@ import io.dure.config.ConfigException;
 import io.dure.config.NodeKeys;
 import io.dure.config.file.SettingValues;
 import io.dure.config.file.SettingsFile;
+import io.dure.config.file.UserFiles;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -51,6 +52,7 @@ public final class EnvironmentSettings {
           ImageVariables.ROOT,
           LOCALHOST_CLIENTS,
           READY_FILE,
+          UserFiles.DIRECTORY_RECORDS,
           "KAFKA_DEBUG",
           "KAFKA_ENABLE_KRAFT",
           "KAFKA_GC_LOG_OPTS",

@@ -2,9 +2,9 @@ package io.dure.server.config;
 
 import io.dure.config.ConfigException;
 import io.dure.server.directory.MetaProperties;
+import io.dure.server.directory.Mount;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,7 +12,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -27,10 +26,6 @@ public final class UnusedVolumes {
   /** Mount points that container engines create, or that Kafka's images declare for other files. */
   private static final Pattern NOT_FOR_DATA =
       Pattern.compile("/|/tmp|/(proc|sys|dev|etc|run|var/run|var/log|mnt/shared/config)(/.*)?");
-
-  private static final Pattern OCTAL_ESCAPE = Pattern.compile("\\\\([0-7]{3})");
-  private static final int MOUNT_POINT_FIELD = 4;
-  private static final int OPTIONS_FIELD = 5;
 
   /** The number of entries of one volume that are examined. */
   private static final int MAX_ENTRIES = 1_000;
@@ -83,31 +78,14 @@ public final class UnusedVolumes {
 
   /** Returns the directories that are mounted for writing. */
   private static List<Path> volumes(ImageVariables image) {
-    String table;
-    try {
-      table =
-          new String(
-              Files.readAllBytes(image.path("/proc/self/mountinfo")), StandardCharsets.UTF_8);
-    } catch (IOException e) {
-      return List.of(); // the system has no /proc
-    }
-    return table
-        .lines()
-        .map(line -> line.split(" ", -1))
-        .filter(fields -> fields.length > OPTIONS_FIELD && fields[OPTIONS_FIELD].startsWith("rw"))
-        .map(fields -> unescape(fields[MOUNT_POINT_FIELD]))
+    return Mount.listedIn(image.path(Mount.TABLE)).stream()
+        .filter(Mount::isWritable)
+        .map(Mount::point)
         .filter(NOT_FOR_DATA.asMatchPredicate().negate())
         .distinct()
         .map(image::path)
         .filter(Files::isDirectory)
         .toList();
-  }
-
-  private static String unescape(String mountPoint) {
-    return OCTAL_ESCAPE
-        .matcher(mountPoint)
-        .replaceAll(code ->
-            Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), 8))));
   }
 
   /** Returns the entries of a volume, except those that a new volume may have. */

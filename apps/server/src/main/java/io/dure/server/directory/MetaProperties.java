@@ -2,18 +2,20 @@ package io.dure.server.directory;
 
 import io.dure.base.Disk;
 import io.dure.base.DiskFile;
+import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
 import io.dure.config.ConfigException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The identity of the broker that a data directory belongs to, stored in {@code meta.properties}.
@@ -22,6 +24,8 @@ import java.util.stream.Collectors;
  * @param cluster empty until the cluster is formed
  * @param voters the voters of the metadata quorum; empty until they are known
  * @param members the addresses of the other brokers, for the next startup
+ * @param memberIds the IDs of {@code members}, in the same order; empty if they are unknown, as
+ *     after an earlier release has written the file
  * @param version the format version of the data directory: 2 once it may contain files of storage
  *     version 2, so that earlier releases reject it
  * @param controllerOnly whether the node has run with {@code process.roles=controller} since the
@@ -32,6 +36,7 @@ public record MetaProperties(
     Optional<UUID> cluster,
     List<NodeId> voters,
     List<String> members,
+    List<NodeId> memberIds,
     int version,
     boolean controllerOnly) {
   public static final String NAME = "meta.properties";
@@ -42,12 +47,13 @@ public record MetaProperties(
   public MetaProperties {
     voters = List.copyOf(voters);
     members = List.copyOf(members);
+    memberIds = memberIds.size() == members.size() ? List.copyOf(memberIds) : List.of();
   }
 
   /** Creates the identity of a version 1 data directory, which every release can read. */
   public MetaProperties(
       NodeId node, Optional<UUID> cluster, List<NodeId> voters, List<String> members) {
-    this(node, cluster, voters, members, 1, false);
+    this(node, cluster, voters, members, List.of(), 1, false);
   }
 
   /**
@@ -116,18 +122,23 @@ public record MetaProperties(
     if (node == null) {
       throw new IllegalArgumentException("node.id is missing");
     }
-    List<NodeId> voters = new ArrayList<>();
-    for (String id : items(properties, "voters")) {
-      voters.add(new NodeId(Integer.parseInt(id)));
-    }
     String cluster = properties.getProperty("cluster.id", "");
     return new MetaProperties(
         new NodeId(Integer.parseInt(node)),
         cluster.isEmpty() ? Optional.empty() : Optional.of(UUID.fromString(cluster)),
-        voters,
+        ids(properties, "voters"),
         items(properties, "members"),
+        ids(properties, "member.ids"),
         Integer.parseInt(properties.getProperty("version")),
         "controller".equals(properties.getProperty("process.roles")));
+  }
+
+  private static List<NodeId> ids(Properties properties, String key) {
+    return items(properties, key).stream().map(id -> new NodeId(Integer.parseInt(id))).toList();
+  }
+
+  private static String text(List<NodeId> ids) {
+    return ids.stream().map(id -> "" + id.value()).collect(Collectors.joining(","));
   }
 
   private static List<String> items(Properties properties, String key) {
@@ -138,13 +149,14 @@ public record MetaProperties(
   /** Replaces the file atomically. The change is durable on return. */
   public void write(Disk disk) {
     String text =
-        "version=%d\nnode.id=%d\ncluster.id=%s\nvoters=%s\nmembers=%s\n%s"
+        "version=%d\nnode.id=%d\ncluster.id=%s\nvoters=%s\nmembers=%s\nmember.ids=%s\n%s"
             .formatted(
                 version,
                 node.value(),
                 cluster.map(UUID::toString).orElse(""),
-                voters.stream().map(id -> "" + id.value()).collect(Collectors.joining(",")),
+                text(voters),
                 String.join(",", members),
+                text(memberIds),
                 controllerOnly ? "process.roles=controller\n" : "");
     disk.delete(TEMP_NAME);
     try (DiskFile file = disk.open(TEMP_NAME)) {
@@ -156,22 +168,37 @@ public record MetaProperties(
   }
 
   public MetaProperties withVoters(List<NodeId> known) {
-    return new MetaProperties(node, cluster, known, members, version, controllerOnly);
+    return new MetaProperties(node, cluster, known, members, memberIds, version, controllerOnly);
   }
 
   public MetaProperties withCluster(UUID id) {
-    return new MetaProperties(node, Optional.of(id), voters, members, version, controllerOnly);
+    return new MetaProperties(
+        node, Optional.of(id), voters, members, memberIds, version, controllerOnly);
   }
 
-  public MetaProperties withMembers(List<String> addresses) {
-    return new MetaProperties(node, cluster, voters, addresses, version, controllerOnly);
+  public MetaProperties withMembers(Map<NodeId, Endpoint> others) {
+    List<NodeId> ids = others.keySet().stream().sorted().toList();
+    List<String> addresses = ids.stream().map(id -> String.valueOf(others.get(id))).toList();
+    return new MetaProperties(node, cluster, voters, addresses, ids, version, controllerOnly);
+  }
+
+  /** Returns the addresses of the other brokers whose IDs are known. */
+  public Map<NodeId, String> membersById() {
+    return IntStream.range(0, memberIds.size())
+        .boxed()
+        .collect(Collectors.toMap(memberIds::get, members::get, (first, _) -> first));
+  }
+
+  /** Returns whether the directory belongs to a cluster that has had other brokers. */
+  public boolean hasPeers() {
+    return cluster.isPresent() && !(members.isEmpty() && voters.equals(List.of(node)));
   }
 
   public MetaProperties upgraded() {
-    return new MetaProperties(node, cluster, voters, members, 2, controllerOnly);
+    return new MetaProperties(node, cluster, voters, members, memberIds, 2, controllerOnly);
   }
 
   public MetaProperties withControllerOnly(boolean only) {
-    return new MetaProperties(node, cluster, voters, members, version, only);
+    return new MetaProperties(node, cluster, voters, members, memberIds, version, only);
   }
 }

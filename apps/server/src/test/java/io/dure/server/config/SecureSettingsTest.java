@@ -15,6 +15,7 @@ import io.dure.pki.TrustedCas;
 import io.dure.runtime.loop.SystemClock;
 import io.dure.runtime.storage.FileDisk;
 import io.dure.server.ServerSecurity;
+import io.dure.server.directory.DirectoryRecord;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -137,7 +138,8 @@ class SecureSettingsTest {
               "-c",
               "listener.security.protocol.map=IN:SASL_SSL,OUT:" + protocol);
       try (FileDisk disk = FileDisk.open(data)) {
-        assertThatThrownBy(() -> ServerSecurity.open(config, disk, new SystemClock()))
+        var record = DirectoryRecord.open(Path.of(disk.path()), Map.of(), false);
+        assertThatThrownBy(() -> ServerSecurity.open(config, disk, record, new SystemClock()))
             .isInstanceOf(ConfigException.class)
             .hasMessageContaining("listener OUT uses " + protocol);
       }

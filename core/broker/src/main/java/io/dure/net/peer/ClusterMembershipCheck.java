@@ -50,12 +50,14 @@ final class ClusterMembershipCheck {
                   + " CLUSTER_ID (cluster.id) on all brokers of a cluster")
               .formatted(name(one), oneId.get(), name(other), otherId.get()));
     }
-    boolean bothAreFounders =
-        one.cluster().isEmpty()
-            && other.cluster().isEmpty()
-            && !one.founders().isEmpty()
-            && !other.founders().isEmpty();
-    if (bothAreFounders && !new HashSet<>(one.founders()).equals(new HashSet<>(other.founders()))) {
+    if (one.cluster().isPresent()) {
+      return newcomerRejection(one, other);
+    }
+    if (other.cluster().isPresent()) {
+      return newcomerRejection(other, one);
+    }
+    boolean bothAreFounders = !one.founders().isEmpty() && !other.founders().isEmpty();
+    if (bothAreFounders && !haveSameFounders(one, other)) {
       return Optional.of(
           ("the founding members differ: %s was started with %s, but %s was started with %s;"
                   + " specify the same list in --cluster or controller.quorum.voters on all founding"
@@ -67,6 +69,48 @@ final class ClusterMembershipCheck {
                   String.join(",", other.founders())));
     }
     return Optional.empty();
+  }
+
+  /**
+   * Decides about a broker without a cluster. A founder with the ID of a member has either lost its
+   * disk, or belongs to another cluster and has a stale address in its list. It takes the member's
+   * place only at the member's address, or if its settings name the cluster.
+   */
+  private static Optional<String> newcomerRejection(PeerHello member, PeerHello newcomer) {
+    String remedy =
+        "to make it broker %d of that cluster, start it with an empty directory and --node %1$d --join %s"
+            .formatted(newcomer.node().value(), member.endpoint());
+    if (newcomer.isOnlyFounder()) {
+      return Optional.of(
+          "%s is founding a cluster of its own, but %s belongs to an existing one; %s"
+              .formatted(name(newcomer), name(member), remedy));
+    }
+    boolean joins = newcomer.founders().isEmpty();
+    boolean namesCluster =
+        newcomer.configuredClusterId().isPresent()
+            && newcomer.configuredClusterId().equals(member.configuredClusterId());
+    if (joins || namesCluster || member.lists(newcomer) || isUnregistered(member, newcomer)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        ("%s has an empty data directory and lists the founding members %s, but has reached %s,"
+                + " whose cluster has no broker with this ID at this address; correct the list, or,"
+                + " %s instead of the list")
+            .formatted(
+                name(newcomer), String.join(",", newcomer.founders()), name(member), remedy));
+  }
+
+  /**
+   * Returns whether the member has no address to compare, because the founding is still in progress
+   * or the member has not received the metadata yet.
+   */
+  private static boolean isUnregistered(PeerHello member, PeerHello founder) {
+    return member.members().isEmpty()
+        || (!member.members().containsKey(founder.node()) && haveSameFounders(member, founder));
+  }
+
+  private static boolean haveSameFounders(PeerHello one, PeerHello other) {
+    return new HashSet<>(one.founders()).equals(new HashSet<>(other.founders()));
   }
 
   private static String name(PeerHello node) {

@@ -164,7 +164,7 @@ final class ControlConnections implements ControlLinks.Host {
       if (!links.onRejection(address, processOf(peer))) {
         logWrongResponder(peer);
       } else if (!peer.process().equals(self().process())) {
-        events.onHelloRejected(reason);
+        events.onHelloRejected(Optional.of(peer), reason);
       }
     }
 
@@ -244,8 +244,10 @@ final class ControlConnections implements ControlLinks.Host {
         }
         case OTHER_VERSION -> {
           if (otherVersions.add(address)) {
-            events.onHelloRejected("the broker at %s: %s".formatted(address, failure.reason()));
+            events.onHelloRejected(
+                Optional.empty(), "the broker at %s: %s".formatted(address, failure.reason()));
           }
+          events.onAuthenticationFailed(address, failure.reason());
         }
         case REFUSED, SILENT, OTHER -> {}
       }

@@ -61,9 +61,13 @@ public interface PeerEvents {
    * Called when a broker that this broker has connected to belongs to another cluster or rejects
    * this broker. Called on every attempt, except for a broker with a different protocol version.
    *
+   * @param peer empty if the broker has not identified itself
    * @param reason identifies both brokers and what the operator can do
    */
-  void onHelloRejected(String reason);
+  void onHelloRejected(Optional<PeerHello> peer, String reason);
+
+  /** Called when this broker has rejected the hello of a broker that has connected to it. */
+  void onIncomingRejected(PeerHello peer);
 
   /**
    * Called when the peer at the address is running, but the TLS handshake, SASL authentication or

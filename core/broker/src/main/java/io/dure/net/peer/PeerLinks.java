@@ -219,6 +219,7 @@ public final class PeerLinks implements Outbox {
                 hello.node().value(),
                 hello.endpoint(),
                 rejection.get());
+        events.onIncomingRejected(hello);
         return new PeerHello.Response.Rejection(rejection.get(), currentHello());
       }
       events.onPeerHello(hello);

@@ -76,7 +76,11 @@ class RecoverMetadataIT {
       produce(left, "alone");
 
       BrokerFork old = restart(cluster, 2);
-      assertThat(old.awaitExit()).isEqualTo(1);
+      brokers.add(old);
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> old.logTail().contains("belongs to cluster"));
+      assertThat(old.stop()).isZero();
       // Both brokers detect the mismatch, so either may be listed first in the message.
       assertThat(old.logTail())
           .contains(

@@ -1,4 +1,4 @@
-package io.dure.cli.client;
+package io.dure.config.file;
 
 import static java.nio.file.attribute.PosixFilePermissions.asFileAttribute;
 import static java.nio.file.attribute.PosixFilePermissions.fromString;
@@ -12,11 +12,26 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileAttribute;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 
-/** Locates and writes the files that commands keep for the current user. */
+/** Locates and writes the files that commands and brokers keep for the current user. */
 public final class UserFiles {
+  /** The variable that names the directory of {@link #directoryRecords}, or is {@code off}. */
+  public static final String DIRECTORY_RECORDS = "DURE_DIRECTORY_RECORDS";
+
   private UserFiles() {}
+
+  /** Returns where brokers record the use of their data directories, unless that is disabled. */
+  public static Optional<Path> directoryRecords(Map<String, String> environment) {
+    return switch (environment.getOrDefault(DIRECTORY_RECORDS, "")) {
+      case "off" -> Optional.empty();
+      // The JDK reports an unknown home directory as "?".
+      case "" ->
+          Optional.of(stateDirectory(environment).resolve("directories")).filter(Path::isAbsolute);
+      case String given -> Optional.of(Path.of(given));
+    };
+  }
 
   /** Returns {@code $XDG_CONFIG_HOME/dure}, or {@code ~/.config/dure}. */
   public static Path configDirectory(Map<String, String> environment) {
