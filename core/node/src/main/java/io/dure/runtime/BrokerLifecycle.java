@@ -82,13 +82,15 @@ final class BrokerLifecycle {
         new PeerMessage.Heartbeat(
             context.settings().process(),
             context.diskSpace().isLow(),
-            context.diskSpace().report());
+            context.diskSpace().report(),
+            metadata.isIncomplete());
     connected.put(peer, heartbeat);
     context.sender().send(peer, heartbeat);
   }
 
   private boolean isOutdated(PeerMessage.Heartbeat last) {
     return last.diskLow() != context.diskSpace().isLow()
+        || last.incomplete() != metadata.isIncomplete()
         || context
             .diskSpace()
             .report()

@@ -85,7 +85,7 @@ final class PeerEventRouter {
       case PeerMessage.Relayed m -> onMetadataLoop(() -> onRelayed(from, m));
       case PeerMessage.Heartbeat m -> {
         metadataContext.peerLiveness().onHeartbeat(from, m);
-        onMetadataLoop(() -> metadata.onAlive(from, m.process()));
+        onMetadataLoop(() -> metadata.onHeartbeat(from, m));
       }
       case PeerMessage.Ping m ->
           onMetadataLoop(

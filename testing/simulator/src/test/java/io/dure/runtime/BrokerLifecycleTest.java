@@ -41,7 +41,8 @@ class BrokerLifecycleTest {
     for (int i = 0; i < 2; i++) {
       controller
           .node()
-          .onPeerMessage(broker, new PeerMessage.Heartbeat(previous, false, Optional.empty()));
+          .onPeerMessage(
+              broker, new PeerMessage.Heartbeat(previous, false, Optional.empty(), false));
       cluster.runUntil("the broker is fenced", 1_000, () -> !cluster.node(broker).isServing());
 
       long fencedMs =

@@ -270,12 +270,18 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
     snapshotter.onPiece(from, piece);
   }
 
+  public void onHeartbeat(NodeId from, PeerMessage.Heartbeat heartbeat) {
+    // Only a complete voter makes promises before its node is registered, so a process on the mount
+    // point of a missing volume does not outdate that volume. Another ID may be assigned again.
+    if (!heartbeat.incomplete()
+        && (published.image().broker(from).isPresent() || quorum.voters().contains(from))) {
+      previousIncarnations.onHeard(from, heartbeat.process());
+    }
+    onAlive(from, heartbeat.process());
+  }
+
   /** Records the process ID sent by a node. */
   public void onAlive(NodeId from, UUID process) {
-    // Only a voter makes promises before its node is registered. Another ID may be assigned again.
-    if (published.image().broker(from).isPresent() || quorum.voters().contains(from)) {
-      previousIncarnations.onHeard(from, process);
-    }
     processes.onAlive(from, process);
   }
 

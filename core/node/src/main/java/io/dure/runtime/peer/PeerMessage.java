@@ -234,9 +234,12 @@ public sealed interface PeerMessage {
    *
    * @param diskLow whether the sender's disk is nearly full
    * @param disk empty from release 0.3.0, and for a file system without a size
+   * @param incomplete whether the sender's metadata replica is incomplete, so that it cannot vote;
+   *     false from releases before 0.5.0
    */
   @Id(17)
-  record Heartbeat(UUID process, boolean diskLow, @Tag(0) Optional<DiskReport> disk)
+  record Heartbeat(
+      UUID process, boolean diskLow, @Tag(0) Optional<DiskReport> disk, @Tag(1) boolean incomplete)
       implements PeerMessage {}
 
   /**

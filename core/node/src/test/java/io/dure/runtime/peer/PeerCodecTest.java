@@ -190,7 +190,8 @@ class PeerCodecTest {
           new PeerMessage.Heartbeat(
               uuid(),
               random.nextBoolean(),
-              Optional.of(new DiskReport(random.nextLong(), 100, 40, 5)));
+              Optional.of(new DiskReport(random.nextLong(), 100, 40, 5)),
+              random.nextBoolean());
     };
   }
 

@@ -162,7 +162,7 @@ class NearlyFullDiskTest {
 
     cluster
         .node(leader)
-        .onPeerMessage(needed, new PeerMessage.Heartbeat(process, true, Optional.empty()));
+        .onPeerMessage(needed, new PeerMessage.Heartbeat(process, true, Optional.empty(), false));
     assertRejected(client.produce(leader, busy, "refused"));
     for (int i = 0; i < 110; i++) {
       exchangeMessages.run();

@@ -10,13 +10,14 @@ import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.DiskCopy;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests restoring one partition directory from an older backup while all brokers are down. */
+/** Tests brokers that start with an older copy of their data, or without it. */
 class OlderDirectoryTest {
   /** The journal would restore the records that the older directory lacks. */
   private static final JournalSettings NO_JOURNAL = new JournalSettings(1 << 20, 1_000, 64 << 10);
@@ -66,6 +67,32 @@ class OlderDirectoryTest {
         () -> !NodeProbe.isComplete(cluster.node(node)));
     cluster.runUntil(
         "the replica is complete", 30_000, () -> NodeProbe.isComplete(cluster.node(node)));
+  }
+
+  @Test
+  void processesOnEmptyDirectoriesThatCouldNotVoteDoNotOutdateTheRealOnes() {
+    client.awaitServing();
+    var partition = new PartitionId(client.createTopic("t", 1, 3), 0);
+    commit(partition, 10);
+    List<NodeId> late = cluster.voters().subList(0, 2);
+    late.forEach(cluster::kill);
+    var volumes = new TreeMap<NodeId, DiskCopy>();
+    late.forEach(node -> volumes.put(node, cluster.disk(node).copy()));
+    cluster.runForMs(3_000);
+
+    late.forEach(node ->
+        cluster.disk(node).restore(new DiskCopy(new TreeMap<>(), new TreeSet<>(List.of("")))));
+    late.forEach(cluster::start);
+    cluster.runForMs(5_000);
+    late.forEach(cluster::kill);
+    volumes.forEach((node, volume) -> cluster.disk(node).restore(volume));
+    late.forEach(cluster::start);
+
+    cluster.runUntil(
+        "all brokers serve",
+        10_000,
+        () -> cluster.voters().stream().allMatch(node -> cluster.node(node).isServing()));
+    commit(partition, 10);
   }
 
   @Test
