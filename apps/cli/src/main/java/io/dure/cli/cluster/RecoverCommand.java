@@ -216,6 +216,7 @@ final class RecoverCommand implements Callable<Integer> {
     terminalOutput.table(
         List.of("PARTITION", "SURVIVING REPLICAS", "LOST REPLICAS", "OUTCOME"), rows);
     SurvivingReplicas.unrecoverableHint(leaderless).ifPresent(terminalOutput::line);
+    leaderless.forEach(each -> each.lossHint().ifPresent(terminalOutput::line));
     leaderless.forEach(each -> each.remoteHint().ifPresent(terminalOutput::line));
     if (yes) {
       terminalOutput.line(

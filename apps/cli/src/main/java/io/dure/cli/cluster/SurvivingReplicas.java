@@ -128,14 +128,39 @@ record SurvivingReplicas(
         .isPresent();
   }
 
-  /** Returns the live brokers with a usable replica. */
-  List<Integer> surviving() {
+  /** Returns the live brokers with a usable replica, which a recovery can keep. */
+  private List<Integer> usable() {
     return partition.replicas().stream()
         .filter(broker -> live.contains(broker) && !hasFailed(broker))
         .toList();
   }
 
-  /** Returns the assigned brokers that do not have a usable replica. */
+  /** Returns the brokers whose usable replica has the records that it had stored. */
+  List<Integer> surviving() {
+    return usable().stream().filter(broker -> !isIncomplete(broker)).toList();
+  }
+
+  private boolean isIncomplete(int broker) {
+    return Optional.ofNullable(replicaReports.get(broker))
+        .filter(copy -> copy.joinedEpoch() < 0 && copy.flaw().isPresent())
+        .isPresent();
+  }
+
+  /** Returns a sentence about the records that a recovery gives up. */
+  Optional<String> lossHint() {
+    List<Integer> lost = lost();
+    return furthest()
+        .filter(_ -> !lost.isEmpty())
+        .map(it ->
+            "%s-%d loses any records from offset %d onward, which only %s had."
+                .formatted(
+                    partition.topic(),
+                    partition.index(),
+                    Math.max(it.getValue().end(), remoteEnd().orElse(0L)),
+                    Plural.list("broker", lost)));
+  }
+
+  /** Returns the assigned brokers that are offline, or whose replica has failed or lost records. */
   List<Integer> lost() {
     List<Integer> surviving = surviving();
     return partition.replicas().stream().filter(broker -> !surviving.contains(broker)).toList();
@@ -148,7 +173,7 @@ record SurvivingReplicas(
   static Optional<String> unrecoverableHint(Collection<SurvivingReplicas> partitions) {
     String names =
         partitions.stream()
-            .filter(each -> each.surviving().isEmpty())
+            .filter(each -> each.usable().isEmpty())
             .map(each -> each.partition().topic() + "-" + each.partition().index())
             .collect(Collectors.joining(", "));
     return names.isEmpty()

@@ -63,6 +63,17 @@ class SurvivingReplicasTest {
   }
 
   @Test
+  void replicaOnAReplacedDiskIsLostWithItsRecords() {
+    reports.put(
+        1, new ReplicaReport(INCOMPLETE, -1, 0, 0, 0, Optional.of("incomplete"), Optional.empty()));
+    reports.put(2, complete(7, 80));
+
+    assertThat(survivors().lost()).containsExactly(1, 3);
+    assertThat(survivors().lossHint())
+        .contains("orders-0 loses any records from offset 80 onward, which only brokers 1, 3 had.");
+  }
+
+  @Test
   void adviceIsGivenOnlyWhenNoReplicaSurvives() {
     SurvivingReplicas some = survivors();
     var none = new SurvivingReplicas(some.partition(), Set.of(5), Map.of());
