@@ -8,6 +8,8 @@ import {partitionField, positionFields, positionOf} from './position.js';
 
 addWords({
   en: {
+    ta_third:
+      'It has three replicas instead of two, so that writes continue on two disks while a broker is offline. To keep two, create it with min.insync.replicas 1 (writes then continue on one disk) or 2 (writes then stop).',
     ta_grow: 'Add partitions',
     ta_count: 'New number of partitions',
     ta_grown: '{topic} now has {n} partitions.',
@@ -29,6 +31,8 @@ addWords({
     ta_fewer: 'This reduces the number of replicas from {from} to {to}.',
   },
   ko: {
+    ta_third:
+      '브로커 하나가 오프라인이어도 디스크 두 개에 계속 쓸 수 있도록 복제본을 두 개 대신 세 개로 만들었습니다. 두 개로 유지하려면 min.insync.replicas를 1(디스크 하나로 계속 쓰기)이나 2(쓰기 중단)로 지정해 생성하세요.',
     ta_grow: '파티션 추가',
     ta_count: '새 파티션 수',
     ta_grown: '{topic} 토픽의 파티션이 {n}개가 되었습니다.',
@@ -58,6 +62,7 @@ export function createTopic(done) {
     partitions: data.get('partitions'),
     replicas: data.get('replicas'),
     'set.cleanup.policy': data.get('cleanup'),
+    'set.min.insync.replicas': data.get('minimum'),
   });
   actionDialog({
     title: t('create'),
@@ -95,6 +100,12 @@ export function createTopic(done) {
           ),
         ),
       ),
+      h(
+        'label',
+        {class: 'field'},
+        'min.insync.replicas',
+        h('input', {name: 'minimum', type: 'number', min: 1, max: 100, placeholder: t('defaults')}),
+      ),
     ],
     command: data => [
       'topic',
@@ -104,10 +115,12 @@ export function createTopic(done) {
         option('--partitions', data.get('partitions')),
         option('--replicas', data.get('replicas')),
         option('-c', data.get('cleanup') && 'cleanup.policy=compact'),
+        option('-c', data.get('minimum') && `min.insync.replicas=${data.get('minimum')}`),
       ),
     ],
     async submit(data) {
-      done(t('created', await post('topics', values(data))));
+      const created = await post('topics', values(data));
+      done(t('created', created) + (created.notice ? ' ' + t('ta_third') : ''));
     },
   });
 }

@@ -35,7 +35,7 @@ export const KOREAN_DESCRIPTIONS = {
   'min.cleanable.dirty.ratio': '컴팩션을 시작하는 데 필요한, 전체 크기 대비 컴팩션되지 않은 크기의 최소 비율입니다.',
   'min.compaction.lag.ms': '레코드가 컴팩션되지 않고 로그에 남는 최소 기간입니다.',
   'min.insync.replicas':
-    '확인 응답 전에 쓰기가 저장되어야 하는 최소 복제본 수입니다. 항상 과반수 이상이며, 전체 복제본 수를 넘지 않습니다.',
+    '확인 응답 전에 쓰기가 저장되어야 하는 최소 복제본 수입니다. 과반수 이상이며, 전체 복제본 수를 넘지 않습니다. 예외로, 토픽에 직접 1을 설정하면 두 복제본 중 하나만으로 계속 씁니다. 이 값을 직접 설정하지 않은 토픽은 복제본을 두 개 대신 세 개 받습니다.',
   preallocate: '새 세그먼트를 만들 때 파일 공간을 미리 할당합니다.',
   'remote.copy.lag.bytes': NO_TIERS,
   'remote.copy.lag.ms': NO_TIERS,

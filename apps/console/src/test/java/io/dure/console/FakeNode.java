@@ -132,6 +132,7 @@ public final class FakeNode
   public volatile List<NodeId> voters = List.of(SELF);
   public volatile List<QueueProblem> queueProblems = List.of();
   public volatile Map<NodeId, CompactionBacklog> compaction = Map.of();
+  public volatile Map<NodeId, List<String>> failedReplicas = Map.of();
   public volatile Map<NodeId, Long> clocksAheadMs = Map.of();
 
   /** The time that passes after a node has determined its status. */
@@ -422,7 +423,7 @@ public final class FakeNode
         memory().stream().map(NodeStatus.Share::of).toList(),
         Optional.of(wallMs + clocksAheadMs.getOrDefault(node, 0L)),
         Optional.of(new NodeStatus.Disk("/data", 1_000, 600, false)),
-        List.of(),
+        failedReplicas.getOrDefault(node, List.of()),
         Optional.empty(),
         certificateEndsMs.map(endsMs -> endsMs - wallMs),
         queueProblems,

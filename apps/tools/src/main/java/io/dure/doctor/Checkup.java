@@ -321,15 +321,15 @@ public final class Checkup {
 
   /** Names the topics with two replicas for which no operator has chosen what a failure costs. */
   private void twoReplicas() {
-    Predicate<Partition> isPair = it -> it.replicas().size() == 2 && !it.moving();
-    noteTopics(
-        Code.BOTH_REPLICAS_REQUIRED,
-        isPair.and(it -> it.requiresBoth() && it.minInSync().orElse(1) == 1));
-    if (live.size() > 2) {
-      noteTopics(
-          Code.TWO_REPLICAS,
-          isPair.and(it ->
-              !it.requiresBoth() && it.minInSync().isEmpty() && !it.topic().startsWith("__")));
+    Predicate<Partition> isUndecided =
+        it ->
+            it.replicas().size() == 2
+                && !it.moving()
+                && it.minInSync().isEmpty()
+                && !it.topic().startsWith("__");
+    noteTopics(Code.BOTH_REPLICAS_REQUIRED, isUndecided.and(Partition::manuallyAssigned));
+    if (liveBrokers.size() > 2) {
+      noteTopics(Code.TWO_REPLICAS, isUndecided.and(it -> !it.manuallyAssigned()));
     }
   }
 

@@ -103,6 +103,12 @@ final class EnglishFindings {
               "{brokers:The broker|These brokers} may be stopped, frozen, overloaded, or cut off"
                   + " from the broker that ran the checkup. Check the processes, their logs, and"
                   + " the network.");
+      case REPLICAS_LOST ->
+          new FindingText(
+              "{count} {count:partition|partitions} cannot recover automatically, because the replicas that had the latest records, on {brokers:broker|brokers} {brokers}, have failed or lost their data: {partitions}.",
+              "Any records after the end of the remaining replicas are lost, unless those brokers restart with their former disks. To see what remains and to continue without those records, run: "
+                  + DURE
+                  + " broker recover");
       case PARTITION_OFFLINE ->
           new FindingText(
               "{count} {count:partition has|partitions have} no leader: {partitions}.",
@@ -320,16 +326,16 @@ final class EnglishFindings {
               "The second replica, on {brokers:broker|brokers} {brokers}, is offline or behind. Start it, or check its disk and network, and stop no other broker until it has caught up.");
       case TWO_REPLICAS ->
           new FindingText(
-              "{count} {count:topic has|topics have} two replicas: {topics}. While one is offline, new records are on one disk only, unless min.insync.replicas stops the writes.",
-              "Use three replicas with "
+              "{count} {count:topic has|topics have} no third replica yet: {topics}. While one of two is offline, writes are rejected; until the upgrade is finalized, they can be on one disk only instead.",
+              "The balancer adds it if balancing is enabled, the upgrade is finalized and the disks have space. To add it now, run "
                   + DURE
-                  + " topic reassign NAME -r 3. Otherwise, set the topic's min.insync.replicas to 1 to accept this, or to 2 to stop the writes.");
+                  + " topic reassign NAME -r 3. To keep two replicas, set the topic's min.insync.replicas to 1, which continues on one disk, or to 2.");
       case BOTH_REPLICAS_REQUIRED ->
           new FindingText(
-              "{count} {count:topic|topics} from before release 0.4.0 {count:rejects|reject} writes while one of two replicas is offline: {topics}.",
-              "To keep this, set the topic's min.insync.replicas to 2. To continue on one disk instead, finalize the upgrade, and then run: "
+              "{count} {count:topic has|topics have} two manually assigned replicas: {topics}. While one is offline, writes are rejected; until the upgrade is finalized, they can be on one disk only instead.",
+              "Use three replicas with "
                   + DURE
-                  + " config set topic TOPIC min.insync.replicas=1");
+                  + " topic reassign NAME -r 3. Otherwise, set the topic's min.insync.replicas to 2 to accept this, or to 1 to continue on one disk.");
       case SINGLE_COPY ->
           new FindingText(
               "{count} {count:topic has|topics have} only one replica: {topics}. Losing a"

@@ -91,6 +91,12 @@ final class KoreanFindings {
               "{brokers}번 브로커가 응답하지 않아 디스크, 시계, 메모리, 공유 그룹을 검사하지 못했습니다.",
               "브로커가 종료되었거나, 멈췄거나, 과부하 상태이거나, 검사를 실행한 브로커와 연결이 끊겼을 수 있습니다."
                   + " 프로세스와 로그, 네트워크를 확인하세요.");
+      case REPLICAS_LOST ->
+          new FindingText(
+              "최신 레코드가 있던 브로커 {brokers}의 복제본에 장애가 생겼거나 데이터가 사라져, 파티션 {count}개가 자동으로 복구되지 않습니다: {partitions}.",
+              "해당 브로커를 원래 디스크로 다시 시작하지 않으면, 남은 복제본의 끝 이후에 있던 레코드는 손실됩니다. 남은 레코드를 확인하고 손실된 레코드 없이 계속하려면 실행하세요: "
+                  + DURE
+                  + " broker recover");
       case PARTITION_OFFLINE ->
           new FindingText(
               "파티션 {count}개에 리더가 없습니다: {partitions}.",
@@ -278,15 +284,15 @@ final class KoreanFindings {
               "브로커 {brokers}의 두 번째 복제본이 오프라인이거나 뒤처져 있습니다. 브로커를 시작하거나 디스크와 네트워크를 확인하고, 따라잡을 때까지 다른 브로커를 중지하지 마세요.");
       case TWO_REPLICAS ->
           new FindingText(
-              "토픽 {count}개의 복제본이 두 개입니다: {topics}. min.insync.replicas로 쓰기를 막지 않으면, 하나가 오프라인인 동안 새 레코드는 디스크 하나에만 저장됩니다.",
-              DURE
-                  + " topic reassign NAME -r 3 명령으로 복제본을 세 개로 늘리세요. 또는 토픽의 min.insync.replicas를 1(그대로 허용)이나 2(쓰기 중단)로 설정하세요.");
+              "토픽 {count}개는 아직 세 번째 복제본이 없습니다: {topics}. 두 복제본 중 하나가 오프라인이면 쓰기를 거부합니다. 업그레이드를 확정하기 전에는 디스크 하나에만 쓸 수도 있습니다.",
+              "밸런싱이 켜져 있고 업그레이드가 확정되었으며 디스크에 공간이 있으면 밸런서가 복제본을 추가합니다. 지금 추가하려면 "
+                  + DURE
+                  + " topic reassign NAME -r 3 명령을 실행하세요. 복제본을 두 개로 유지하려면 토픽의 min.insync.replicas를 1(디스크 하나로 계속 쓰기)이나 2로 설정하세요.");
       case BOTH_REPLICAS_REQUIRED ->
           new FindingText(
-              "0.4.0 이전에 만든 토픽 {count}개는 두 복제본 중 하나가 오프라인이면 쓰기를 거부합니다: {topics}.",
-              "이대로 두려면 토픽의 min.insync.replicas를 2로 설정하세요. 디스크 하나로 계속 쓰려면 업그레이드를 확정한 뒤 다음 명령을 실행하세요: "
-                  + DURE
-                  + " config set topic TOPIC min.insync.replicas=1");
+              "토픽 {count}개는 수동으로 할당한 복제본이 두 개입니다: {topics}. 하나가 오프라인이면 쓰기를 거부합니다. 업그레이드를 확정하기 전에는 디스크 하나에만 쓸 수도 있습니다.",
+              DURE
+                  + " topic reassign NAME -r 3 명령으로 복제본을 세 개로 늘리세요. 또는 토픽의 min.insync.replicas를 2(그대로 허용)나 1(디스크 하나로 계속 쓰기)로 설정하세요.");
       case SINGLE_COPY ->
           new FindingText(
               "토픽 {count}개의 복제본이 하나뿐입니다: {topics}. 브로커가 손실되면 그" + " 브로커의 파티션도 손실됩니다.",

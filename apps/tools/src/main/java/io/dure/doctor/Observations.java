@@ -203,8 +203,7 @@ public record Observations(
    * @param minInSync the topic's own {@code min.insync.replicas}; empty if it has none
    * @param unhealthyForMs how long the partition has been leaderless or under-replicated
    * @param unflushed whether records are acknowledged before they are flushed
-   * @param requiresBoth whether the topic needs both of two replicas because it predates release
-   *     0.4.0
+   * @param manuallyAssigned whether an operator has chosen the replicas
    */
   public record Partition(
       String topic,
@@ -217,7 +216,7 @@ public record Observations(
       boolean moving,
       Optional<Long> unhealthyForMs,
       boolean unflushed,
-      boolean requiresBoth) {
+      boolean manuallyAssigned) {
     public Partition {
       replicas = List.copyOf(replicas);
       inSync = List.copyOf(inSync);

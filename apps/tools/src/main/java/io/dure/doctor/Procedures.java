@@ -28,6 +28,7 @@ public final class Procedures {
           FINDING_UNKNOWN,
           FINDINGS_OMITTED ->
           "docs/operate/troubleshooting.md#the-checkup-is-incomplete";
+      case REPLICAS_LOST -> "docs/operate/lost-majority.md#loss-of-a-majority-of-replicas";
       case NO_CONTROLLER, PARTITION_OFFLINE, WRITES_REFUSED, PROBE_FAILED ->
           "docs/operate/troubleshooting.md#writes-time-out";
       case BROKER_AWAY,
@@ -65,8 +66,8 @@ public final class Procedures {
       case BACKUP_CHECK_UNSUPPORTED -> "docs/operate/upgrade.md#rolling-upgrade";
       case ONE_VOTER -> "docs/deploy/cluster.md#metadata-quorum";
       case MIN_INSYNC_BELOW_MAJORITY -> "docs/deploy/cluster.md#restarting-and-stopping-brokers";
-      case WRITES_ON_ONE_DISK, TWO_REPLICAS -> "docs/deploy/two-replicas.md";
-      case BOTH_REPLICAS_REQUIRED -> "docs/deploy/two-replicas.md#topics-from-before-release-040";
+      case WRITES_ON_ONE_DISK, TWO_REPLICAS, BOTH_REPLICAS_REQUIRED ->
+          "docs/deploy/two-replicas.md";
       case RACK_HAS_MAJORITY, RACK_HAS_VOTER_MAJORITY, RACK_MISSING, LEADER_RACK_EMPTY ->
           "docs/deploy/sites.md";
       case SINGLE_COPY -> "docs/develop/topics.md#change-partitions-or-replicas";

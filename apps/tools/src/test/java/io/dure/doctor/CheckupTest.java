@@ -641,11 +641,11 @@ class CheckupTest {
     "2,2,false,",
     "1,1,false,WRITES_ON_ONE_DISK",
     "2,,true,BOTH_REPLICAS_REQUIRED",
-    "2,1,true,BOTH_REPLICAS_REQUIRED",
+    "2,1,true,",
     "2,2,true,"
   })
   void twoReplicasAreReportedOnOneDiskOrWithoutAChoice(
-      int quorum, Integer minInSync, boolean requiresBoth, Code expected) {
+      int quorum, Integer minInSync, boolean isManual, Code expected) {
     List<Integer> replicas = List.of(1, 2);
     partitions.add(
         new Partition(
@@ -659,7 +659,7 @@ class CheckupTest {
             false,
             Optional.of(0L),
             false,
-            requiresBoth));
+            isManual));
 
     assertThat(findings())
         .extracting(Finding::code)

@@ -26,7 +26,8 @@ public final class StorageKeys {
           .with(EXACT)
           .text(
               "The default replication factor, reduced if there are fewer brokers."
-                  + " Internal topics use at least 3.");
+                  + " Internal topics use at least 3. The value 2 gives three replicas, unless a"
+                  + " topic sets min.insync.replicas.");
   public static final Setting<Long> DISK_RESERVE_BYTES =
       KEYS.node("disk.reserve.bytes", int64(-1, 1L << 50).in("bytes"), -1)
           .text(

@@ -168,10 +168,13 @@ public final class TopicKeys {
           .synonym(
               "min.insync.replicas",
               "The minimum number of replicas that must have a record on disk before it is"
-                  + " acknowledged. Three or more replicas always require a majority.")
+                  + " acknowledged. A majority is always required, unless a topic with two replicas"
+                  + " itself sets 1.")
           .text(
               "The number of replicas that must store a write before it is acknowledged."
-                  + " With 1, one of two replicas continues alone if the other fails. Three or more always require a majority. At most all replicas are required.");
+                  + " At least a majority and at most all replicas are required. As an exception,"
+                  + " one of two replicas continues alone if the topic itself sets 1. A topic"
+                  + " without a value of its own gets three replicas instead of two.");
   public static final Setting<Boolean> PREALLOCATE =
       KEYS.topic("preallocate", BOOLEAN, "false").text("Preallocates the files of new segments.");
   public static final Setting<Boolean> REMOTE_LOG_COPY_DISABLE =

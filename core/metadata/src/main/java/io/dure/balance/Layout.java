@@ -4,8 +4,10 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.metadata.TwoReplicas;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -112,6 +114,8 @@ public record Layout(List<Broker> brokers, List<Partition> partitions, Space spa
       open += brokerDuty == BrokerDuty.OPEN ? 1 : 0;
     }
     addUnknown(image, brokers);
+    // Existing topics wait for the operator, who is told of the copies when finalizing.
+    boolean addsThirdReplicas = FeatureLevel.RELEASE_0_5.isReached(image);
     List<Partition> partitions = new ArrayList<>(image.partitionCount());
     for (TopicImage topic : image.topics()) {
       for (PartitionImage each : topic.partitions()) {
@@ -125,13 +129,17 @@ public record Layout(List<Broker> brokers, List<Partition> partitions, Space spa
                 ? achievableReplicationFactor(
                     wanted(topic.internal(), defaultReplicationFactor), open)
                 : 0;
-        int wanted = Math.max(each.requestedReplicationFactor(), copies);
+        int wanted = Math.max(replicas.size(), Math.max(each.requestedReplicationFactor(), copies));
+        boolean getsThird =
+            addsThirdReplicas
+                && !each.manuallyAssigned()
+                && TwoReplicas.needsThird(wanted, topic.configs());
         partitions.add(
             new Partition(
                 topic.name(),
                 each.id(),
                 replicas,
-                Math.max(replicas.size(), wanted),
+                getsThird ? 3 : wanted,
                 hold == Hold.FREE && partitionWeights.keepsLeader(each.id()) ? Hold.RECENT : hold,
                 partitionWeights.bytes(each.id()),
                 partitionWeights.rates(each.id(), replicas.size()).sent()));

@@ -13,10 +13,8 @@ import java.util.TreeMap;
  *
  * @param usesDefaultReplicationFactor whether it uses the default replication factor rather than
  *     one chosen by a client
- * @param requiresBothReplicas whether a partition with two replicas needs both, whatever the
- *     settings. This was promised to the topics that were created before {@link
- *     FeatureLevel#RELEASE_0_4}, and ends when an operator sets their {@code min.insync.replicas}
- *     to 1
+ * @param requiresBothReplicas whether the topic ignores an inherited {@code min.insync.replicas} of
+ *     1 already before {@link FeatureLevel#RELEASE_0_5}; see {@link TwoReplicas}
  * @param storageName identifies the topic in directory names, committed offsets and transactions.
  *     It never changes, so nothing is moved when the topic is deleted or restored. It is the name
  *     at creation, unless another topic still had that storage name

@@ -85,7 +85,8 @@ public final class TopicSettings {
       TopicImage topic, ClusterImage image, NodeId self, Map<String, String> staticDefaults) {
     return effective(
         topic.configs(),
-        topic.internal() || topic.requiresBothReplicas(),
+        topic.internal()
+            || TwoReplicas.requiresBoth(topic.configs(), topic.requiresBothReplicas(), image),
         image,
         self,
         staticDefaults);
@@ -98,7 +99,7 @@ public final class TopicSettings {
       NodeId self,
       Map<String, String> staticDefaults) {
     return effective(
-        overrides, !FeatureLevel.RELEASE_0_4.isReached(image), image, self, staticDefaults);
+        overrides, TwoReplicas.requiresBoth(overrides, true, image), image, self, staticDefaults);
   }
 
   private static TopicSettings effective(

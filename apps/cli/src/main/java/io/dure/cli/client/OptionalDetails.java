@@ -6,8 +6,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Supports requests for details that a command omits if the user is not authorized or a broker does
@@ -30,6 +36,23 @@ public final class OptionalDetails {
     } catch (ExecutionException e) {
       return Optional.empty();
     }
+  }
+
+  /** Returns a setting of the broker that clients know as the controller. */
+  public static Optional<String> brokerSetting(Admin admin, String key, int timeoutMs)
+      throws InterruptedException {
+    Optional<Node> controller =
+        await(
+            admin.describeCluster(new DescribeClusterOptions().timeoutMs(timeoutMs)).controller());
+    if (controller.isEmpty()) {
+      return Optional.empty();
+    }
+    var broker = new ConfigResource(ConfigResource.Type.BROKER, controller.get().idString());
+    var options = new DescribeConfigsOptions().timeoutMs(timeoutMs);
+    return await(admin.describeConfigs(List.of(broker), options).all())
+        .map(configs -> configs.get(broker))
+        .map(config -> config.get(key))
+        .map(ConfigEntry::value);
   }
 
   /**

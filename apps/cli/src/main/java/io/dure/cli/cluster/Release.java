@@ -24,7 +24,10 @@ enum Release {
       "queues that keep their state in restores and mirrors",
       "tiered storage for a mirror's copies"),
   V0_4(3, "0.4.0", "restore points of the other topics while a partition has no leader"),
-  V0_5(4, "0.5.0", "a third replica for topics that have two");
+  V0_5(
+      4,
+      "0.5.0",
+      "a third replica for topics that have two and no min.insync.replicas of their own");
 
   private static final Pattern VERSION = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})\\.");
 

@@ -131,17 +131,8 @@ final class QueueCreateCommand implements Callable<Integer>, RequiredAccess.Know
   }
 
   /** Returns the brokers' prefix, or the default if the user may not read it. */
-  private String prefix(Admin admin) throws ExecutionException, InterruptedException {
-    var controller = admin.describeCluster().controller().get();
-    if (controller == null) {
-      return DEFAULT_PREFIX;
-    }
-    var broker = new ConfigResource(ConfigResource.Type.BROKER, controller.idString());
-    return OptionalDetails.await(admin.describeConfigs(List.of(broker)).all())
-        .map(configs -> configs.get(broker))
-        .map(config -> config.get(PREFIX))
-        .map(ConfigEntry::value)
-        .orElse(DEFAULT_PREFIX);
+  private String prefix(Admin admin) throws InterruptedException {
+    return OptionalDetails.brokerSetting(admin, PREFIX, cluster.timeoutMs).orElse(DEFAULT_PREFIX);
   }
 
   private static void enable(Admin admin, String topic)

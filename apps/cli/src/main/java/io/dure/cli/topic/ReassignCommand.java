@@ -162,7 +162,7 @@ final class ReassignCommand implements Callable<Integer>, RequiredAccess.Known {
       if (plan.values().stream().anyMatch(it -> it.size() == 2)) {
         TerminalOutput.standardError()
             .line(
-                "warning: while one of two replicas is offline, new records are on one disk only, unless min.insync.replicas stops the writes");
+                "warning: while one of two replicas is offline, writes are rejected; if the topic sets min.insync.replicas=1, new records are on one disk only instead");
       }
       cluster.settings().announceFallback();
       if (!yes && StandardStreams.isInteractive()) {

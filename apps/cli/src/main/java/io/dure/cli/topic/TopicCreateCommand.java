@@ -6,6 +6,7 @@ import static io.dure.text.ProgramName.DURE;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterView;
 import io.dure.cli.client.FailureText;
+import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.Topics;
 import io.dure.cli.terminal.CommandException;
@@ -17,8 +18,10 @@ import io.dure.cli.terminal.TerminalOutput;
 import io.dure.config.Scope;
 import io.dure.config.Setting;
 import io.dure.config.Settings;
+import io.dure.config.StorageKeys;
 import io.dure.config.TopicKeys;
 import io.dure.text.Json;
+import io.dure.text.TopicTexts;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -33,8 +36,6 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaFuture;
@@ -63,7 +64,10 @@ final class TopicCreateCommand implements Callable<Integer>, RequiredAccess.Know
   @Option(
       names = {"-r", "--replicas"},
       paramLabel = "N",
-      description = "Replication factor (default: 3, or the number of brokers if there are fewer).")
+      description = {
+        "Replication factor (default: 3, or the number of brokers if there are fewer).",
+        "2 gives three replicas, unless -c sets min.insync.replicas."
+      })
   Optional<Short> replicas = Optional.empty();
 
   @Option(
@@ -105,6 +109,7 @@ final class TopicCreateCommand implements Callable<Integer>, RequiredAccess.Know
       double closedBefore = closedConnections(admin);
       CreateTopicsResult results = admin.createTopics(topics);
       List<String> warnings = SettingWarnings.print(Scope.TOPIC, configs.keySet());
+      boolean asksForTwo = asksForTwoReplicas(admin);
       var json = new ArrayList<Map<String, Object>>();
       Set<String> errors = new LinkedHashSet<>();
       for (NewTopic topic : topics) {
@@ -116,9 +121,10 @@ final class TopicCreateCommand implements Callable<Integer>, RequiredAccess.Know
                   () -> !before.contains(name) && closedConnections(admin) > closedBefore);
           List<ClusterView.Partition> made = awaitPartitions(admin, name);
           List<String> ofTopic = new ArrayList<>(warnings);
-          if (created && made.getFirst().replicas().size() == 2) {
+          if (created) {
+            int factor = made.getFirst().replicas().size();
             ofTopic.addAll(
-                SettingWarnings.print(List.of(twoReplicasWarning(name, results.config(name)))));
+                SettingWarnings.print(replicaWarning(name, factor, asksForTwo).stream().toList()));
           }
           json.add(
               object(
@@ -177,20 +183,37 @@ final class TopicCreateCommand implements Callable<Integer>, RequiredAccess.Know
     }
   }
 
-  private static String twoReplicasWarning(String name, KafkaFuture<Config> settings)
-      throws InterruptedException {
-    String consequence;
-    try {
-      ConfigEntry minInSync = settings.get().get(TopicKeys.MIN_INSYNC_REPLICAS.key());
-      consequence =
-          minInSync == null || minInSync.value().equals("1")
-              ? "new records are on one disk only (min.insync.replicas=1)"
-              : "writes are rejected (min.insync.replicas=%s)".formatted(minInSync.value());
-    } catch (ExecutionException notDescribed) {
-      consequence = "new records are on one disk only, unless min.insync.replicas stops the writes";
+  /**
+   * The Admin client drops the message of a successful response, so this reads the cluster's
+   * default if the user may.
+   */
+  private boolean asksForTwoReplicas(Admin admin) throws InterruptedException {
+    if (replicas.isPresent()) {
+      return replicas.get() == 2;
     }
-    return "%s has two replicas: while one is offline, %s. Three replicas avoid this."
-        .formatted(name, consequence);
+    return OptionalDetails.brokerSetting(
+            admin, StorageKeys.DEFAULT_REPLICATION_FACTOR.key(), OptionalDetails.timeoutMs(cluster))
+        .equals(Optional.of("2"));
+  }
+
+  /** Returns what has become of a new topic that asked for two replicas, or has two. */
+  private Optional<String> replicaWarning(String name, int factor, boolean asksForTwo) {
+    if (factor == 3 && asksForTwo) {
+      return Optional.of(TopicTexts.thirdReplica(name));
+    } else if (factor != 2) {
+      return Optional.empty();
+    }
+    String consequence =
+        TopicKeys.MIN_INSYNC_REPLICAS
+            .in(configs)
+            .map(it ->
+                "%s (min.insync.replicas=%d). Three replicas avoid this."
+                    .formatted(
+                        it == 1 ? "new records are on one disk only" : "writes are rejected", it))
+            .orElse(
+                "writes are rejected. It gets a third replica when a third broker is available. To keep two, set its min.insync.replicas to 1 (writes then continue on one disk) or to 2.");
+    return Optional.of(
+        "%s has two replicas: while one is offline, %s".formatted(name, consequence));
   }
 
   private List<ClusterView.Partition> awaitPartitions(Admin admin, String name)

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -83,7 +84,13 @@ record TopicActions(NodeView nodeView, ClusterReader reader, TopicStatistics sta
     CreateTopicsResponseData response =
         client.send(nodeView.self(), request, 7, RESPONSE_TIMEOUT_MS);
     var result = response.topics().iterator().next();
-    return done(topic.name(), result.errorCode(), result.errorMessage());
+    check(result.errorCode(), result.errorMessage(), topic.name());
+    // The only message of a success explains a third replica.
+    String notice = Objects.requireNonNullElse(result.errorMessage(), "");
+    return Response.of(
+        notice.isEmpty()
+            ? Map.of("topic", topic.name())
+            : Map.of("topic", topic.name(), "notice", notice));
   }
 
   /** Deletes a topic. {@code confirm} must equal the topic name. */

@@ -47,6 +47,7 @@ final class Diagnosis {
   private final NodeView node;
   private final Doctor.Visibility visibility;
   private final List<TopicImage> topics;
+  private final LostReplicas lostReplicas;
 
   Diagnosis(Survey survey, NodeView node, Doctor.Visibility visibility) {
     this.survey = survey;
@@ -54,6 +55,10 @@ final class Diagnosis {
     this.visibility = visibility;
     this.topics =
         survey.image().topics().stream().filter(it -> visibility.topics().test(it.name())).toList();
+    // A topic that skips the flush continues with what remains, without an operator.
+    this.lostReplicas =
+        new LostReplicas(
+            survey, topics.stream().filter(it -> !node.acknowledgesUnflushed(it)).toList());
   }
 
   /**
@@ -62,6 +67,7 @@ final class Diagnosis {
   Doctor.Report report(Map<PartitionId, Long> unhealthySinceMs) {
     Observations observations = observations(unhealthySinceMs);
     List<Finding> findings = new ArrayList<>(Checkup.of(observations));
+    lostReplicas.finding().ifPresent(findings::add);
     findings.addAll(lag());
     findings.addAll(backup());
     findings.addAll(tiers());
@@ -218,7 +224,7 @@ final class Diagnosis {
                 new Observations.Disk(it.path(), it.totalBytes(), it.usableBytes(), it.low())),
         report.flatMap(Survey.NodeReport::clockAheadMs),
         status.flatMap(NodeStatus::flushP99Ms).map(Math::floor),
-        status.map(NodeStatus::failedReplicas).orElse(List.of()),
+        lostReplicas.otherFailures(broker.node()),
         status.map(NodeStatus::unheard),
         status.map(NodeStatus::brokenLinks).orElse(List.of()),
         status.flatMap(NodeStatus::certificateLeftMs),
@@ -244,7 +250,7 @@ final class Diagnosis {
                 partition.isChanging(),
                 Optional.ofNullable(unhealthySinceMs.get(partition.id())).map(ms -> nowMs - ms),
                 unflushed,
-                topic.requiresBothReplicas() && !topic.internal()));
+                partition.manuallyAssigned()));
       }
     }
     return partitions;

@@ -33,7 +33,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DoctorTest {
   private static final Doctor.Visibility ALL =
@@ -59,6 +62,31 @@ class DoctorTest {
 
   private List<Code> codes() {
     return findings().stream().map(Finding::code).toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // replicas, commit quorum, the number of first replicas that have failed, the finding
+    "1, 1, 1, REPLICAS_LOST",
+    "2, 1, 1, REPLICAS_LOST",
+    "2, 2, 1, REPLICA_FAILED",
+    "3, 2, 1, REPLICA_FAILED",
+    "3, 2, 2, REPLICAS_LOST"
+  })
+  void replicasAreLostIfNoElectionCanSucceedWithoutThem(
+      int replicas, int quorum, int failed, Code expected) {
+    PartitionId id = FakeNode.partition("orders", 0);
+    node.apply(
+        new MetadataRecord.LeaderAppointed(
+            id, 50, THREE.getFirst(), Incarnation.NONE, THREE.subList(0, replicas), quorum),
+        new MetadataRecord.EpochOpened(id, 50),
+        new MetadataRecord.LeaderLost(id, 50));
+    node.failedReplicas =
+        THREE.stream().limit(failed).collect(Collectors.toMap(it -> it, _ -> List.of("orders-0")));
+
+    assertThat(codes())
+        .filteredOn(it -> it == Code.REPLICAS_LOST || it == Code.REPLICA_FAILED)
+        .containsOnly(expected);
   }
 
   @Test

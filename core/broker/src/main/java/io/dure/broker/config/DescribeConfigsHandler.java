@@ -17,7 +17,6 @@ import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.ConfigsImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.NodeRoles;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
@@ -276,8 +275,7 @@ public final class DescribeConfigsHandler
     if (key.equals(TopicKeys.MIN_INSYNC_REPLICAS.key())) {
       // The default is that of a new topic that has the default replication factor.
       int replicas = Integer.parseInt(brokerLayers(REPLICATION_FACTOR, configs).getFirst().value());
-      boolean needsOne = replicas == 2 && FeatureLevel.RELEASE_0_4.isReached(cluster.image());
-      layers.getLast().setValue(Integer.toString(needsOne ? 1 : VotingSet.quorumOf(replicas, 1)));
+      layers.getLast().setValue(Integer.toString(VotingSet.quorumOf(replicas, 1)));
     }
     return layers;
   }

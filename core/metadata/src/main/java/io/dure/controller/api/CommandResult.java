@@ -25,8 +25,8 @@ public sealed interface CommandResult {
   }
 
   /**
-   * The result for one topic. The fields after {@code result} are valid only if it is {@link
-   * Result#DONE}.
+   * The result for one topic. The fields after {@code result} are valid only if it is {@linkplain
+   * Result#isDone done}.
    *
    * @param configs the effective settings of the topic
    */
@@ -173,6 +173,11 @@ public sealed interface CommandResult {
   /** An error with a human-readable message, or {@link #DONE}. */
   record Result(WireError error, Optional<String> message) {
     public static final Result DONE = new Result(WireError.NONE, Optional.empty());
+
+    /** Returns a success whose message says how the outcome differs from the request. */
+    public static Result doneWith(String notice) {
+      return new Result(WireError.NONE, Optional.of(notice));
+    }
 
     public static Result rejected(WireError error, String message) {
       return new Result(error, Optional.of(message));

@@ -11,6 +11,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.DiskLimits;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.metadata.TwoReplicas;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -76,7 +77,8 @@ record PlanInput(
       boolean hasEarlierVoters,
       boolean manual,
       int requestedReplicationFactor,
-      boolean usesDefaultReplicationFactor) {}
+      boolean usesDefaultReplicationFactor,
+      boolean needsThirdReplica) {}
 
   private Optional<Assignment> assignment(Move move) {
     return image.partition(move.partition()).map(this::assignment);
@@ -91,6 +93,7 @@ record PlanInput(
         !partition.earlier().isEmpty(),
         partition.manuallyAssigned(),
         partition.requestedReplicationFactor(),
-        topic.usesDefaultReplicationFactor());
+        topic.usesDefaultReplicationFactor(),
+        TwoReplicas.needsThird(partition.replicas().size(), topic.configs()));
   }
 }

@@ -108,25 +108,7 @@ public final class ConfigChanges {
         .forEach((key, value) ->
             records.add(new MetadataRecord.TopicConfigured(topic.id(), key, value)));
     records.addAll(TieredTopics.onChange(context.image(), topic, changed.after()));
-    if (topic.requiresBothReplicas()
-        && FeatureLevel.RELEASE_0_4.isReached(context.image())
-        && setsOneReplica(alteration, topic.configs(), changed.after())) {
-      records.add(new MetadataRecord.BothReplicasRequired(topic.id(), false));
-    }
     return append(records, context.memoryRejection(Growth.OPERATION, records), validateOnly);
-  }
-
-  /**
-   * Returns whether a request sets {@code min.insync.replicas} to 1. The topic may have that value
-   * from a release in which it had no effect, so repeating it counts, but not alongside a change of
-   * other settings.
-   */
-  private static boolean setsOneReplica(
-      Command.Alteration alteration, Map<String, String> before, Map<String, String> after) {
-    Setting<Integer> setting = TopicKeys.MIN_INSYNC_REPLICAS;
-    return alteration.changes().stream().anyMatch(it -> it.key().equals(setting.key()))
-        && setting.in(after).equals(Optional.of(1))
-        && (!setting.in(before).equals(Optional.of(1)) || before.equals(after));
   }
 
   private CommandResult.Result append(

@@ -185,7 +185,7 @@ final class FollowedTopics {
   }
 
   private void report(MirrorChange.FollowedTopic source, CommandResult.Result result) {
-    result.message().ifPresent(message -> report(source, message));
+    result.message().filter(_ -> !result.isDone()).ifPresent(message -> report(source, message));
   }
 
   private void report(MirrorChange.FollowedTopic source, String message) {

@@ -10,6 +10,7 @@ import io.dure.metadata.DiskLimits;
 import io.dure.metadata.DiskLimits.Mark;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.metadata.TwoReplicas;
 import io.dure.wire.WireError;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -43,6 +44,21 @@ public final class Assignments {
 
   private static Outcome rejected(WireError error, String message) {
     return new Outcome.Rejected(CommandResult.Result.rejected(error, message));
+  }
+
+  /**
+   * Returns the number of replicas for new partitions of a topic with these overrides. A {@link
+   * TwoReplicas third replica} is left to the balancer if there is no third broker, or if the
+   * placement could choose two that are offline.
+   */
+  int withThirdReplica(int replicationFactor, Map<String, String> overrides) {
+    if (!TwoReplicas.needsThird(replicationFactor, overrides)) {
+      return replicationFactor;
+    }
+    ClusterImage image = context.image();
+    List<NodeId> staying =
+        context.knownBrokers().stream().filter(node -> !image.isLeaving(node)).toList();
+    return staying.size() == 3 || staying.stream().filter(image::isLive).count() >= 3 ? 3 : 2;
   }
 
   /**

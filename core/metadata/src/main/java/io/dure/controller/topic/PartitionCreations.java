@@ -119,7 +119,10 @@ public final class PartitionCreations {
     int replicationFactor = Assignments.replicationFactorOf(topic);
     Optional<List<List<NodeId>>> assigned = growth.assignments();
     if (assigned.isEmpty()) {
-      return assignments.place(more, replicationFactor, topic.partitions());
+      return assignments.place(
+          more,
+          assignments.withThirdReplica(replicationFactor, topic.configs()),
+          topic.partitions());
     }
     if (assigned.get().size() != more) {
       return new Assignments.Outcome.Rejected(

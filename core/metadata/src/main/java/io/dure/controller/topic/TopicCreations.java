@@ -13,8 +13,10 @@ import io.dure.controller.state.TopicNames;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.StorageNames;
 import io.dure.metadata.TopicSettings;
+import io.dure.metadata.TwoReplicas;
 import io.dure.metadata.backup.TieredTopics;
 import io.dure.security.Author;
+import io.dure.text.TopicTexts;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -129,9 +131,13 @@ public final class TopicCreations {
     if (!validateOnly) {
       context.append(records);
     }
+    boolean hasGotThird =
+        topic.assignments().isEmpty() && replicas.getFirst().size() > requestedFactor(topic);
     return new CommandResult.TopicCreation(
         topic.name(),
-        CommandResult.Result.DONE,
+        hasGotThird
+            ? CommandResult.Result.doneWith(TopicTexts.thirdReplica(topic.name()))
+            : CommandResult.Result.DONE,
         topic.id(),
         replicas.size(),
         replicas.getFirst().size(),
@@ -156,12 +162,15 @@ public final class TopicCreations {
     }
     int partitions =
         topic.partitions() == -1 ? context.settings().defaultPartitions() : topic.partitions();
-    // The balancer would add an internal topic's missing replicas, with an election per partition.
-    int replicationFactor =
-        topic.replicationFactor() == -1 || isInternal(topic)
-            ? Math.max(topic.replicationFactor(), defaultReplicationFactor(topic))
-            : topic.replicationFactor();
+    int replicationFactor = assignments.withThirdReplica(requestedFactor(topic), overrides(topic));
     return assignments.place(partitions, replicationFactor, List.of());
+  }
+
+  private int requestedFactor(Command.NewTopic topic) {
+    // The balancer would add an internal topic's missing replicas, with an election per partition.
+    return topic.replicationFactor() == -1 || isInternal(topic)
+        ? Math.max(topic.replicationFactor(), defaultReplicationFactor(topic))
+        : topic.replicationFactor();
   }
 
   private int defaultReplicationFactor(Command.NewTopic topic) {
@@ -225,6 +234,9 @@ public final class TopicCreations {
     boolean manual = !topic.assignments().isEmpty();
     if (!manual && (internal || topic.replicationFactor() == -1)) {
       records.add(new MetadataRecord.DefaultReplicationFactorSet(topic.id(), true));
+    }
+    if (TwoReplicas.needsMark(replicas.getFirst().size(), overrides, context.image())) {
+      records.add(new MetadataRecord.BothReplicasRequired(topic.id(), true));
     }
     new TreeMap<>(topic.configs())
         .forEach((key, value) ->

@@ -131,6 +131,29 @@ class DiskCapacityTest extends BalancedCluster {
   }
 
   @Test
+  void thirdReplicasWaitForSpace() {
+    kill(3);
+    join(4);
+    join(5);
+    List.of(4, 5).forEach(this::kill);
+    runSeconds(1);
+    cluster.create("t", 6, 2);
+    bytes = _ -> 10 * GB;
+    runSeconds(2);
+
+    otherBytes.put(3, 50 * GB);
+    join(3);
+    runSeconds(30);
+
+    assertThat(replicaCounts(3)).containsExactly(6, 6, 3);
+    assertThat(problems()).contains(Kind.REPLICAS_WAIT_FOR_SPACE);
+
+    otherBytes.remove(3);
+    runSeconds(30);
+    assertThat(replicaCounts(3)).containsExactly(6, 6, 6);
+  }
+
+  @Test
   void decommissionDropsNoReplicaForLackOfSpaceOrDuringARestart() {
     fillFourBrokersTo76Percent();
     list(BalanceKeys.DECOMMISSIONED.key(), 4);

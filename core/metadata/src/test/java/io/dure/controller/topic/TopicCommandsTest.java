@@ -39,6 +39,12 @@ class TopicCommandsTest {
         cluster.freshId(), "t", 1, 3, List.of(), Map.of(key, Optional.of(value)), false);
   }
 
+  private void createWithTwoReplicas(String name, int partitions) {
+    var settings = Map.of("min.insync.replicas", Optional.of("2"));
+    cluster.create(
+        new Command.NewTopic(cluster.freshId(), name, partitions, 2, List.of(), settings, false));
+  }
+
   private WireError errorOf(Command.NewTopic topic) {
     CommandResult.TopicCreation creation = cluster.create(topic);
     assertThat(creation.result().isDone() || creation.result().message().isPresent()).isTrue();
@@ -115,7 +121,7 @@ class TopicCommandsTest {
     cluster.disconnect(3);
 
     cluster.create("three", 3, 3);
-    cluster.create("two", 3, 2);
+    createWithTwoReplicas("two", 3);
 
     assertThat(cluster.topic("three").partitions())
         .allMatch(partition -> partition.replicas().contains(node(3)))
@@ -384,7 +390,7 @@ class TopicCommandsTest {
 
   @Test
   void addedPartitionsAcceptManualAssignment() {
-    cluster.create("t", 1, 2);
+    createWithTwoReplicas("t", 1);
 
     assertThat(grow("t", 3, Optional.of(List.of(nodes(3, 1)))).error())
         .isEqualTo(WireError.INVALID_REPLICA_ASSIGNMENT);

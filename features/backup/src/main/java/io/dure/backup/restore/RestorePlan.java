@@ -21,6 +21,7 @@ import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MetadataRecord.AclCreated;
 import io.dure.metadata.NodeRoles;
 import io.dure.metadata.TopicSettings;
+import io.dure.metadata.TwoReplicas;
 import io.dure.metadata.backup.BackupChange.TopicCopy;
 import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.metadata.backup.TieredTopics;
@@ -271,6 +272,9 @@ public record RestorePlan(
       notice.accept("The replication factor is reduced to the number of brokers");
     }
     settings.putAll(options.settings());
+    if (brokers > 2 && TwoReplicas.needsThird(replicas, settings)) {
+      notice.accept("A topic with two replicas and no min.insync.replicas of its own gets three");
+    }
     if (TopicKeys.REMOTE_STORAGE_ENABLE.get(settings) && services.settings().url().isEmpty()) {
       settings.remove(TopicKeys.REMOTE_STORAGE_ENABLE.key());
       notice.accept("Without backup.url, all tiered records are restored to the disks");

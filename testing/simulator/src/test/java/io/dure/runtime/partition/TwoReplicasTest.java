@@ -9,6 +9,7 @@ import io.dure.base.TopicId;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.ControllerSettings;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.ConfigResource;
 import io.dure.metadata.PartitionImage;
 import io.dure.runtime.metadata.MetadataRecovery;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
@@ -17,7 +18,6 @@ import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import io.dure.sim.SimNode;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that one of two replicas continues alone exactly when that loses no committed record. */
 class TwoReplicasTest {
   private static final String MIN_IN_SYNC = "min.insync.replicas";
+  private static final Map<String, Optional<String>> ONE_IS_ENOUGH =
+      Map.of(MIN_IN_SYNC, Optional.of("1"));
 
   private final SimCluster cluster = new SimCluster(7, 3, 1);
   private final SimClient client = new SimClient(cluster);
@@ -38,7 +40,7 @@ class TwoReplicasTest {
   private NodeId third;
 
   private void start() {
-    start("t", Map.of());
+    start("t", ONE_IS_ENOUGH);
   }
 
   /** Creates a partition with one record on the two brokers that are not the controller. */
@@ -80,14 +82,27 @@ class TwoReplicasTest {
     return whole.partition(partition).orElseThrow();
   }
 
-  private void set(String... keysAndValues) {
-    List<Command.ConfigChange> changes = new ArrayList<>();
-    for (int i = 0; i < keysAndValues.length; i += 2) {
-      changes.add(
-          new Command.ConfigChange(keysAndValues[i], Command.Change.SET, keysAndValues[i + 1]));
-    }
-    var alteration = new Command.Alteration(new Command.ConfigTarget.Topic("t"), false, changes);
-    client.execute(new Command.AlterConfigs(List.of(alteration), false));
+  private void alterMinimum(Command.ConfigTarget target, Command.Change how, String value) {
+    var changes = List.of(new Command.ConfigChange(MIN_IN_SYNC, how, value));
+    client.execute(
+        new Command.AlterConfigs(List.of(new Command.Alteration(target, false, changes)), false));
+  }
+
+  private void setMinimum(String value) {
+    alterMinimum(new Command.ConfigTarget.Topic("t"), Command.Change.SET, value);
+  }
+
+  private void finalizeUpgrade() {
+    client.execute(
+        new Command.UpdateFeatures(
+            List.of(new Command.FeatureUpdate("dure.version", 4, false)), false));
+  }
+
+  private void useLevel(int level) {
+    SimNode.Timeouts usual = SimNode.Timeouts.DEFAULT;
+    var earlier =
+        Modified.of(usual.controller()).with(ControllerSettings::initialDureVersion, level).get();
+    cluster.withTimeouts(Modified.of(usual).with(SimNode.Timeouts::controller, earlier).get());
   }
 
   private void assertRejectsWrites(NodeId node) {
@@ -233,7 +248,7 @@ class TwoReplicasTest {
     start();
     continueWithoutFollower();
 
-    set(MIN_IN_SYNC, "2");
+    setMinimum("2");
     assertRejectsWrites(leader);
     assertThat(image().commitQuorum()).isEqualTo(2);
 
@@ -244,31 +259,72 @@ class TwoReplicasTest {
 
   @Test
   void internalTopicNeedsBothReplicas() {
-    start("__consumer_offsets", Map.of());
+    start("__consumer_offsets", ONE_IS_ENOUGH);
     cluster.kill(follower);
 
     assertRejectsWrites(leader);
   }
 
-  @Test
-  void topicOfAnEarlierReleaseNeedsBothUntilAnOperatorSetsOne() {
-    SimNode.Timeouts usual = SimNode.Timeouts.DEFAULT;
-    var earlier =
-        Modified.of(usual.controller()).with(ControllerSettings::initialDureVersion, 2).get();
-    cluster.withTimeouts(Modified.of(usual).with(SimNode.Timeouts::controller, earlier).get());
-    start("t", Map.of(MIN_IN_SYNC, Optional.of("1")));
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4})
+  void bothReplicasAreNeededUntilTheTopicItselfSetsOne(int level) {
+    useLevel(level);
+    start("t", Map.of());
+    alterMinimum(new Command.ConfigTarget.Of(ConfigResource.ALL_BROKERS), Command.Change.SET, "1");
     cluster.kill(follower);
-    set(MIN_IN_SYNC, "1");
-    assertRejectsWrites(leader);
 
-    client.execute(
-        new Command.UpdateFeatures(
-            List.of(new Command.FeatureUpdate("dure.version", 3, false)), false));
-    set(MIN_IN_SYNC, "1", "retention.ms", "100000000");
     assertRejectsWrites(leader);
     assertThat(image().soleVoter()).isEmpty();
 
-    set(MIN_IN_SYNC, "1");
+    setMinimum("1");
+    assertThat(client.produceUntilCommitted(partition, "b")).isOne();
+  }
+
+  @Test
+  void soleVoterWithoutTheTopicsConsentWaitsForTheOtherReplica() {
+    start();
+    continueWithoutFollower();
+
+    alterMinimum(new Command.ConfigTarget.Topic("t"), Command.Change.DELETE, "");
+    assertRejectsWrites(leader);
+    cluster.kill(leader);
+    cluster.start(follower);
+    cluster.runForMs(10_000);
+    assertThat(image().leader()).isEmpty();
+
+    cluster.start(leader);
+    client.produceUntilCommitted(partition, "c");
+    assertThat(client.values(client.awaitLeader(partition), partition))
+        .containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void topicOfThePreviousReleaseContinuesAloneUntilTheUpgradeIsFinalized() {
+    useLevel(3);
+    start();
+    // Such a topic has neither a value nor a mark.
+    alterMinimum(new Command.ConfigTarget.Topic("t"), Command.Change.DELETE, "");
+    continueWithoutFollower();
+
+    finalizeUpgrade();
+    assertRejectsWrites(leader);
+    assertThat(image().commitQuorum()).isEqualTo(2);
+
+    cluster.start(follower);
+    client.produceUntilCommitted(partition, "c");
+    assertThat(client.values(client.awaitLeader(partition), partition))
+        .containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void noReplicaContinuesAloneBeforeEveryBrokerCanReadThat() {
+    useLevel(2);
+    start();
+    cluster.kill(follower);
+    assertRejectsWrites(leader);
+
+    finalizeUpgrade();
+
     assertThat(client.produceUntilCommitted(partition, "b")).isOne();
   }
 

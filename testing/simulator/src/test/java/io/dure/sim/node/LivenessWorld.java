@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
@@ -223,8 +224,10 @@ final class LivenessWorld implements FaultyCluster.Listener {
 
   private TopicImage createTopic(String name, boolean isInternal) {
     var id = new TopicId(new UUID(rng.nextLong(), rng.nextLong()));
+    Map<String, Optional<String>> settings =
+        replicas == 2 ? Map.of("min.insync.replicas", Optional.of("1")) : Map.of();
     var topic =
-        new Command.NewTopic(id, name, PARTITIONS, replicas, List.of(), Map.of(), isInternal);
+        new Command.NewTopic(id, name, PARTITIONS, replicas, List.of(), settings, isInternal);
     var command = new Command.CreateTopics(List.of(topic), false);
     world.await(
         name + " is created",

@@ -4,7 +4,9 @@ import io.dure.base.DiskException;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.log.format.EpochHistory;
+import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
+import io.dure.metadata.TopicImage;
 import io.dure.runtime.partition.NodeProbe;
 import io.dure.sim.Invariant;
 import io.dure.sim.SimNode;
@@ -224,12 +226,7 @@ final class Observer {
         newestEpochs.merge(partition, replica.ledEpoch(), Math::max);
         durability.onEpochStarted(partition, replica.commitQuorum());
         world.counts().elections++;
-        world
-            .cluster()
-            .newestImage()
-            .partition(partition)
-            .flatMap(PartitionImage::soleVoter)
-            .ifPresent(_ -> world.counts().soleVoters++);
+        checkSoleVoter(partition);
         world.trace(
             incarnation,
             partition,
@@ -373,6 +370,19 @@ final class Observer {
       return Batch.of(replica.log(), Math.max(from, committed.of(replica.partition()).end()), to);
     } catch (DiskException e) {
       return List.of(); // another replica will provide the batches
+    }
+  }
+
+  /** One of two replicas votes alone only if its topic sets 1, which no run changes. */
+  private void checkSoleVoter(PartitionId partition) {
+    ClusterImage image = world.cluster().newestImage();
+    if (image.partition(partition).flatMap(PartitionImage::soleVoter).isEmpty()) {
+      return;
+    }
+    world.counts().soleVoters++;
+    TopicImage topic = image.topic(partition.topic()).orElseThrow();
+    if (!"1".equals(topic.configs().get("min.insync.replicas"))) {
+      throw new Violation(partition + " has a sole voter without the consent of its topic");
     }
   }
 }

@@ -123,7 +123,7 @@ final class TopicWorkload {
                   partitions,
                   copies,
                   List.of(),
-                  pageCacheLosses.configured(id, configs(id)),
+                  pageCacheLosses.configured(id, configs(id, copies)),
                   false);
           sim.node()
               .command(new Command.CreateTopics(List.of(topic), false), Runnable::run, _ -> {});
@@ -155,11 +155,17 @@ final class TopicWorkload {
     return world.cluster().newestImage().topic(id).orElseThrow();
   }
 
-  /**
-   * Returns the topic's settings. Some topics have a small retention, so that their log start
-   * offsets advance.
-   */
-  private Map<String, Optional<String>> configs(TopicId id) {
+  /** Many topics let one of two replicas continue alone, also after a reassignment to two. */
+  private Map<String, Optional<String>> configs(TopicId id, int replicas) {
+    var configs = new TreeMap<>(cleanupConfigs(id));
+    if (placementRng.below(replicas == 2 ? 6 : 2) > 0) {
+      configs.put("min.insync.replicas", Optional.of("1"));
+    }
+    return configs;
+  }
+
+  /** Some topics have a small retention, so that their log start offsets advance. */
+  private Map<String, Optional<String>> cleanupConfigs(TopicId id) {
     if (rng.below(3) == 0) {
       compacted.add(id);
       return Map.of(

@@ -51,7 +51,8 @@ enum Workload {
     all.put("index.interval.bytes", Optional.of("200"));
     Map<String, String> own =
         switch (this) {
-          case JOURNALED, PAIR, TRANSACTIONS -> Map.of();
+          case JOURNALED, TRANSACTIONS -> Map.of();
+          case PAIR -> Map.of("min.insync.replicas", "1");
           case FLUSHED, DIRECT -> Map.of("internal.segment.bytes", "1500");
           case TIERED ->
               Map.of(

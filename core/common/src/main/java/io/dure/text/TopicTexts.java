@@ -1,0 +1,12 @@
+package io.dure.text;
+
+/** Texts about topics that the controller and the command line share. */
+public final class TopicTexts {
+  private TopicTexts() {}
+
+  /** Explains why a new topic that asked for two replicas has three. */
+  public static String thirdReplica(String topic) {
+    return "Topic %s has three replicas instead of two, so that writes continue on two disks while a broker is offline. To keep two, create it with min.insync.replicas=1 (writes then continue on one disk) or min.insync.replicas=2 (writes then stop)."
+        .formatted(topic);
+  }
+}

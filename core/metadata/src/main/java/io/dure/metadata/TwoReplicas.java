@@ -1,0 +1,43 @@
+package io.dure.metadata;
+
+import io.dure.config.TopicKeys;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The rules for topics with two replicas. While one is offline, such a topic either rejects writes
+ * or stores them on one disk. Only its own {@code min.insync.replicas} makes that choice, because a
+ * value of the brokers may merely repeat Kafka's default. A topic that has not chosen gets a third
+ * replica, and needs both replicas until it has one.
+ */
+public final class TwoReplicas {
+  private TwoReplicas() {}
+
+  /**
+   * Returns whether both of two replicas are needed, whatever value the topic inherits. Until the
+   * upgrade is finalized, existing topics keep the rule of release 0.4.0, so that its rolling
+   * restart does not stop their writes.
+   */
+  static boolean requiresBoth(Map<String, String> overrides, boolean isMarked, ClusterImage image) {
+    if (!FeatureLevel.RELEASE_0_4.isReached(image)) {
+      return true;
+    }
+    return !TopicKeys.MIN_INSYNC_REPLICAS.in(overrides).equals(Optional.of(1))
+        && (isMarked || FeatureLevel.RELEASE_0_5.isReached(image));
+  }
+
+  /** Returns whether a new topic must be marked, because it would get the rule of release 0.4.0. */
+  public static boolean needsMark(int replicas, Map<String, String> overrides, ClusterImage image) {
+    return needsThird(replicas, overrides) && !requiresBoth(overrides, false, image);
+  }
+
+  /**
+   * Returns whether a partition with this many replicas gets a third one, unless it is assigned
+   * manually.
+   *
+   * @param overrides the topic's own settings
+   */
+  public static boolean needsThird(int replicas, Map<String, String> overrides) {
+    return replicas == 2 && !overrides.containsKey(TopicKeys.MIN_INSYNC_REPLICAS.key());
+  }
+}
