@@ -1,5 +1,7 @@
 package io.dure.it.release;
 
+import static java.util.stream.Collectors.toMap;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dure.it.fixture.BackupClient;
 import io.dure.it.fixture.BackupDirectory;
@@ -16,6 +18,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
@@ -145,6 +149,7 @@ final class InterfaceSamples {
           "backup list",
           "backup list --point " + point.name(),
           "topic describe logs",
+          "backup restore --topic logs --as planned --dry-run",
           "backup purge old --yes");
       Files.delete(BackupDirectory.chunks(point.url(), client.id("logs")).get(1));
       dure.sampleWhen("logs", "backup verify");
@@ -153,7 +158,12 @@ final class InterfaceSamples {
       dure.sample(
           "backup restore --topic logs --as copy --config remote.storage.enable=false --accept-gaps --yes",
           "backup status");
-      dure.metrics(cluster.broker(1), "dure_backup_check_age_seconds");
+      dure.metrics(
+          cluster.broker(1),
+          "dure_backup_check_age_seconds",
+          "dure_backup_missing_points",
+          "dure_compaction_backlog_bytes",
+          "dure_repair_shortfall_bytes");
       dure.sample("backup accept-damage --yes");
 
       // Damage inside an object keeps a restore running.
@@ -214,6 +224,13 @@ final class InterfaceSamples {
   static void brokers(InterfaceRecorder local) throws Exception {
     try (var cluster = ClusterFork.start(3, local.directory(), SMALL)) {
       InterfaceRecorder dure = local.with("-b", cluster.address(1));
+      try (var admin = cluster.admin()) {
+        var onFirst = IntStream.range(0, 6).boxed().collect(toMap(it -> it, _ -> List.of(1)));
+        var pinned = new NewTopic("pinned", onFirst).configs(Map.of("restore.window.ms", "0"));
+        admin.createTopics(List.of(pinned)).all().get();
+        dure.sampleWhen("UNEVEN_FOR_MANUAL_ASSIGNMENTS", "broker balance --dry-run");
+        admin.deleteTopics(List.of("pinned")).all().get();
+      }
       int added = cluster.join(local.directory(), SMALL);
       dure.sample(
           "broker drain " + added,

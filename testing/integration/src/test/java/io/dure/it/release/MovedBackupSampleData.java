@@ -69,9 +69,7 @@ final class MovedBackupSampleData {
       }
     }
     Files.move(original, directory.resolve("store"));
-    var tar = new ProcessBuilder("tar", "--sparse", "--owner=0", "--group=0", "-czf", args[2]);
-    tar.command().addAll(List.of("-C", directory.toString(), "data", "store"));
-    assertThat(tar.inheritIO().start().waitFor()).isZero();
+    SampleData.archive(directory, args[2], "data", "store");
   }
 
   private static void storeFirstEpoch(BackupClient client) throws Exception {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.dure.config.Feature;
+import io.dure.it.fixture.BackupClient;
 import io.dure.it.fixture.BrokerFork;
 import io.dure.it.fixture.ShareQueue;
 import io.dure.test.FreePorts;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -87,16 +90,45 @@ public class ReleasedDataIT {
 
   @Test
   void dataOfPreviousReleaseIsReadable() throws Exception {
-    checkWithBackup("160e4817");
+    checkWithBackup("3747d6d5", 3);
   }
 
+  @ParameterizedTest
+  @Tag("soak")
+  @CsvSource({"3d4232ef, 1", "160e4817, 2"})
+  void dataOfEarlierReleaseWithBackupsIsReadable(String release, int level) throws Exception {
+    checkWithBackup(release, level);
+  }
+
+  /** The suspended replicas return first, and must not lead without the records that they lack. */
   @Test
   @Tag("soak")
-  void dataOfFirstReleaseWithBackupsIsReadable() throws Exception {
-    checkWithBackup("3d4232ef");
+  void clusterWithSuspendedReplicasContinuesAtNewAddresses() throws Exception {
+    extract("3747d6d5-cluster", directory);
+    TieredSampleData.link(directory.resolve("store"));
+    List<Integer> ports = FreePorts.next(3);
+    String addresses = ports.stream().map(it -> "127.0.0.1:" + it).collect(Collectors.joining(","));
+    List<BrokerFork> brokers = new ArrayList<>();
+    try (var client = new BackupClient(addresses, Map.of())) {
+      for (int node : List.of(1, 3, 2)) {
+        if (node == 2) {
+          ClusterSampleData.awaitNoLeaders(client);
+        }
+        List<String> options = new ArrayList<>(ClusterSampleData.options(node));
+        options.addAll(List.of("--cluster", addresses, "-c", "backup.interval.ms=1000"));
+        brokers.add(BrokerFork.start(node, ports.get(node - 1), directory, options));
+      }
+      brokers.forEach(BrokerFork::awaitReady);
+      ClusterSampleData.check(client);
+    } finally {
+      brokers.forEach(BrokerFork::kill);
+    }
   }
 
-  private void checkWithBackup(String release) throws Exception {
+  /**
+   * @param level the release's level of {@code dure.version}
+   */
+  private void checkWithBackup(String release, int level) throws Exception {
     extract(release, directory);
     TieredSampleData.link(directory.resolve("store"));
     int port = FreePorts.next();
@@ -109,8 +141,11 @@ public class ReleasedDataIT {
     try {
       check(broker, address, release);
       FeatureSampleData.check(address);
-      if (!release.equals("3d4232ef")) {
+      if (level >= 2) {
         RestoredSampleData.check(address);
+      }
+      if (level >= 3) {
+        MeasuredSampleData.check(address);
       }
       TieredSampleData.check(address);
       assertThat(broker.stop()).isZero();

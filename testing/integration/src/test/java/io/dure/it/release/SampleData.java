@@ -63,17 +63,21 @@ final class SampleData {
       store(address);
       FeatureSampleData.store(address, sourceAddress);
       TieredSampleData.store(address);
+      MeasuredSampleData.store(address);
       RestoredSampleData.store(address, sourceAddress);
       NewerSampleData.store(address);
     } finally {
       broker.destroyForcibly().waitFor();
       source.destroyForcibly().waitFor();
     }
-    new ProcessBuilder(
-            "tar", "--sparse", "-czf", args[2], "-C", directory.toString(), "data", "store")
-        .inheritIO()
-        .start()
-        .waitFor();
+    archive(directory, args[2], "data", "store");
+  }
+
+  static void archive(Path directory, String archive, String... names) throws Exception {
+    var tar = new ProcessBuilder("tar", "--sparse", "--owner=0", "--group=0", "-czf", archive);
+    tar.command().addAll(List.of("-C", directory.toString()));
+    tar.command().addAll(List.of(names));
+    assertThat(tar.inheritIO().start().waitFor()).isZero();
   }
 
   static Process start(String home, String address, Path data, List<String> options)
