@@ -4,6 +4,7 @@ import io.dure.codec.Tag;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What a restore takes from its point. The tagged fields default to the behavior of release 0.2.0.
@@ -62,6 +63,18 @@ public record RestoreOptions(
   public RestoreOptions withoutGroups() {
     return new RestoreOptions(
         topic, newName, settings, withoutUsers, topics, excluded, Optional.of(false), withMetadata);
+  }
+
+  /** Returns these options with further excluded topics. */
+  public RestoreOptions excluding(List<String> names) {
+    List<String> all = Stream.concat(excluded.stream(), names.stream()).distinct().toList();
+    return new RestoreOptions(
+        topic, newName, settings, withoutUsers, topics, all, groups, withMetadata);
+  }
+
+  /** Returns whether a restore with these options is expected to have the topic. */
+  public boolean selects(String name) {
+    return topics.isEmpty() ? !excluded.contains(name) : topics.contains(name);
   }
 
   public RestoreOptions omittingUsers() {

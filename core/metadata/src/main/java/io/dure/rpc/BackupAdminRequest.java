@@ -62,9 +62,14 @@ public sealed interface BackupAdminRequest<R> extends AdminRequest<R> {
     /**
      * @param topics the topics that can be restored, and the one with the offsets of groups
      * @param notices what the point omits
+     * @param unavailable the topics that it omits because a partition was unavailable
      */
     public record Response(
-        String clusterId, long timeMs, List<PointTopic> topics, List<String> notices) {}
+        String clusterId,
+        long timeMs,
+        List<PointTopic> topics,
+        List<String> notices,
+        @Tag(0) List<String> unavailable) {}
   }
 
   /**

@@ -3,10 +3,12 @@ package io.dure.cli.backup;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.ProgressLines;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.model.BackupStatus;
 import io.dure.rpc.BackupAdminRequest;
+import io.dure.text.ProgramName;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -60,6 +62,12 @@ abstract class BackupClient implements Callable<Integer> {
 
   void show(String label, String text) {
     messages().line(label + ": " + cluster.addressCommands(text));
+  }
+
+  CommandException incomplete(int unavailableTopics) {
+    return failure(
+        "the point is incomplete, because it omits %s. To find the cause, run: %s doctor"
+            .formatted(Plural.count(unavailableTopics, "unavailable topic"), ProgramName.DURE));
   }
 
   CommandException failure(String text) {

@@ -5,12 +5,12 @@ import static io.dure.text.ProgramName.DURE;
 import static io.dure.text.Units.formatDuration;
 
 import io.dure.cli.client.DefaultTimeout;
-import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.ProgressLines;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.doctor.BackupCheck;
-import io.dure.model.BackupHealth;
 import io.dure.model.BackupStatus;
+import io.dure.model.PointRef;
+import io.dure.model.RestoreOptions;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupAdminRequest.CreateRestorePoint;
 import io.dure.text.Bytes;
@@ -66,7 +66,12 @@ public final class BackupCommand {
         String age = ageMs.map(ms -> ", " + formatDuration(ms) + " old").orElse("");
         String none = status.problem().isEmpty() ? "none yet" : "none found";
         String missing = status.isKnown() ? none : "unknown; the backup has not been read";
-        show("newest point", status.newest().map(it -> it.name() + age).orElse(missing));
+        show(
+            "newest point",
+            status
+                .newest()
+                .map(it -> it.name() + age + (it.unavailableTopics() > 0 ? ", incomplete" : ""))
+                .orElse(missing));
         String interval = ", taken every " + formatDuration(status.intervalMs());
         show("points", (status.isKnown() ? status.points() : "unknown") + interval);
         new HealthLines(this::show).print(status);
@@ -90,7 +95,9 @@ public final class BackupCommand {
     }
   }
 
-  @Command(name = "create", description = "Take a restore point now, and wait until it is stored.")
+  @Command(
+      name = "create",
+      description = "Take a restore point now. Fails unless it is stored with all records.")
   static final class Create extends BackupClient {
     @Option(names = "--full", description = "Upload all records again, to replace damaged objects.")
     boolean full;
@@ -102,15 +109,16 @@ public final class BackupCommand {
     boolean takeOver;
 
     private Optional<CreateRestorePoint.Response> request = Optional.empty();
-    private int unreadableRanges;
+    private String url = "";
 
     @Override
     public Integer call() throws Exception {
+      BackupStatus.Point point;
       try (var progress = new ProgressLines(messages(), "the cluster still takes the point")) {
-        BackupStatus.Point point = await(progress, () -> poll(progress));
-        cluster.format().print(point, "stored restore point " + point.name());
-        point.notices().forEach(it -> show("notice", it));
+        point = await(progress, () -> poll(progress));
       }
+      cluster.format().print(point, "stored restore point " + point.name());
+      point.notices().forEach(it -> show("notice", it));
       if (takeOver) {
         show(
             "notice",
@@ -118,13 +126,26 @@ public final class BackupCommand {
                 + DURE
                 + " backup status");
       }
-      if (unreadableRanges > 0) {
-        show(
-            "warning",
-            "the last check has found %s of tiered records, which points lack too; see %s backup status"
-                .formatted(Plural.count(unreadableRanges, "unreadable range"), DURE));
+      if (point.unavailableTopics() > 0) {
+        throw incomplete(point.unavailableTopics());
       }
+      requireObjects(new PointRef(url, point.name()));
       return 0;
+    }
+
+    /** The point shares objects with earlier ones, which may have been lost since. */
+    private void requireObjects(PointRef point) throws Exception {
+      var gaps = new RestoreGaps(this);
+      gaps.search(point, RestoreOptions.CLUSTER, true, "the point is stored, but not checked");
+      if (!gaps.fields().isEmpty()) {
+        gaps.show();
+        throw failure(
+            """
+            the point lacks the offsets that are listed above. Put the objects back, or upload the records on the disks again: %s backup create --full
+            Tiered records cannot be uploaded again; to give up the damaged offsets, run: %1$s backup accept-damage\
+            """
+                .formatted(DURE));
+      }
     }
 
     private Optional<BackupStatus.Point> poll(ProgressLines progress) throws Exception {
@@ -137,7 +158,7 @@ public final class BackupCommand {
         return Optional.empty();
       }
       if (status.newest().filter(it -> it.timeMs() >= fromMs).isPresent()) {
-        unreadableRanges = status.health().map(BackupHealth::unreadableRanges).orElse(0);
+        url = status.url().orElseThrow();
         return status.newest();
       }
       var problem = status.problem().filter(it -> it.attemptMs() >= fromMs);

@@ -37,6 +37,7 @@ import picocli.CommandLine.Option;
     name = "restore",
     description = "Fill an empty cluster, or restore some topics. Run it again to resume watching.")
 final class BackupRestoreCommand extends BackupClient {
+  private static final String UNCHANGED = "no changes were made";
   private static final String CONTINUES =
       "the cluster keeps retrying the restore. To cancel it: " + DURE + " backup restore --cancel";
 
@@ -82,7 +83,7 @@ final class BackupRestoreCommand extends BackupClient {
 
   @Option(
       names = "--accept-gaps",
-      description = "Omit the listed records that cannot be read, also in a running restore.")
+      description = "Omit the listed records that the point lacks, also in a running restore.")
   boolean acceptGaps;
 
   @Option(names = "--cancel", description = "End the running restore, and erase its topics.")
@@ -94,7 +95,7 @@ final class BackupRestoreCommand extends BackupClient {
   @Override
   public Integer call() throws Exception {
     settings.replaceAll(SettingText::parse);
-    var options =
+    var requested =
         new RestoreOptions(
             Optional.empty(),
             newName,
@@ -108,7 +109,7 @@ final class BackupRestoreCommand extends BackupClient {
     Optional<Restore> running = last.filter(it -> it.phase() == Phase.RUNNING);
     cluster.settings().announceFallback();
     boolean hasOptions =
-        !options.equals(RestoreOptions.CLUSTER) || source.from.or(() -> source.name).isPresent();
+        !requested.equals(RestoreOptions.CLUSTER) || source.from.or(() -> source.name).isPresent();
     if (cancel) {
       if (dryRun || acceptGaps || hasOptions) {
         throw failure("--cancel cannot be combined with the options of a restore");
@@ -124,6 +125,7 @@ final class BackupRestoreCommand extends BackupClient {
     }
     var backup = source.backup(this, !topics.isEmpty());
     PointRef point = source.point(this, backup);
+    RestoreOptions options = acceptingOmissions(requested, point);
     // The newest point may have changed since the restore was started.
     Predicate<Restore> isSame =
         it ->
@@ -143,6 +145,22 @@ final class BackupRestoreCommand extends BackupClient {
     return 0;
   }
 
+  /**
+   * The topics that an incomplete point lacks are gaps, which a restore accepts by excluding them.
+   * That requires the point's name, because an earlier point may have them.
+   */
+  private RestoreOptions acceptingOmissions(RestoreOptions options, PointRef point)
+      throws Exception {
+    if (!acceptGaps || source.name.isEmpty() || !topics.isEmpty()) {
+      return options;
+    }
+    List<String> omitted = send(new BackupAdminRequest.DescribeRestorePoint(point)).unavailable();
+    if (!omitted.isEmpty()) {
+      show("gaps", "the point lacks the " + Plural.shortList("topic", omitted));
+    }
+    return options.excluding(omitted);
+  }
+
   /** Shows the plan, and returns the options with which the restore may start. */
   private Optional<RestoreOptions> review(PointRef point, RestoreOptions options) throws Exception {
     var plan = send(new RestoreBackup(point, options, true));
@@ -159,7 +177,7 @@ final class BackupRestoreCommand extends BackupClient {
     plan.changes().forEach(it -> show("plan", it));
     plannedNotices = plan.notices();
     plannedNotices.forEach(it -> show("notice", it));
-    gaps.search(point, applied, !dryRun && !acceptGaps);
+    gaps.search(point, applied, !dryRun && !acceptGaps, UNCHANGED);
     gaps.show();
     Optional<String> obstacle = gaps.obstacle(acceptGaps);
     if (dryRun || obstacle.isPresent()) {
@@ -179,7 +197,7 @@ final class BackupRestoreCommand extends BackupClient {
                   gaps.fields(),
                   "changes",
                   plan.changes()),
-              "no changes were made");
+              UNCHANGED);
       if (obstacle.isPresent()) {
         throw failure(obstacle.get());
       }
@@ -211,7 +229,7 @@ final class BackupRestoreCommand extends BackupClient {
 
   private void resume(Restore running) throws Exception {
     if (acceptGaps) {
-      gaps.search(running.from(), running.options(), false);
+      gaps.search(running.from(), running.options(), false, UNCHANGED);
       gaps.addUnaccepted(running);
       gaps.show();
       gaps.accept(running.id());

@@ -26,7 +26,7 @@ import picocli.CommandLine.Mixin;
 /** {@code dure backup verify}: has a broker read all objects of a restore point. */
 @Command(
     name = "verify",
-    description = "Read a whole restore point. Fails if it has damaged objects.")
+    description = "Read a whole restore point. Fails if it is damaged or incomplete.")
 final class BackupVerifyCommand extends BackupClient {
   private static final int CONCURRENT_PARTITIONS = 8;
 
@@ -58,12 +58,23 @@ final class BackupVerifyCommand extends BackupClient {
       damage.forEach(it -> show("damage", it));
     }
     point.notices().forEach(it -> show("notice", it));
-    String result = damage.isEmpty() ? " is intact; read " : " is damaged; read ";
+    List<String> omitted = point.unavailable();
+    String result = !damage.isEmpty() ? "damaged" : omitted.isEmpty() ? "intact" : "incomplete";
     cluster
         .format()
         .print(
-            object("ok", damage.isEmpty(), "point", ref, "bytes", bytes.get(), "damage", damage),
-            "point " + ref.name() + result + Bytes.text(bytes.get()));
+            object(
+                "ok",
+                damage.isEmpty() && omitted.isEmpty(),
+                "point",
+                ref,
+                "bytes",
+                bytes.get(),
+                "damage",
+                damage,
+                "unavailable",
+                omitted),
+            "point " + ref.name() + " is " + result + "; read " + Bytes.text(bytes.get()));
     if (!damage.isEmpty()) {
       throw failure(
           """
@@ -72,6 +83,9 @@ final class BackupVerifyCommand extends BackupClient {
           Tiered records cannot be uploaded again; to give up the damaged offsets, run: %s backup accept-damage\
           """
               .formatted(DURE));
+    }
+    if (!omitted.isEmpty()) {
+      throw incomplete(omitted.size());
     }
     return 0;
   }

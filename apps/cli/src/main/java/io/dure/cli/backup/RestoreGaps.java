@@ -55,9 +55,14 @@ final class RestoreGaps {
     this.client = client;
   }
 
-  /** Has a broker check the keys of the objects; see {@link FindRestoreGaps#isQuick}. */
-  void search(PointRef point, RestoreOptions options, boolean isQuick) throws Exception {
-    try (var progress = new ProgressLines(client.messages(), "no changes were made")) {
+  /**
+   * Has a broker check the keys of the objects; see {@link FindRestoreGaps#isQuick}.
+   *
+   * @param interrupted the message if the user ends the command meanwhile
+   */
+  void search(PointRef point, RestoreOptions options, boolean isQuick, String interrupted)
+      throws Exception {
+    try (var progress = new ProgressLines(client.messages(), interrupted)) {
       var position = FindRestoreGaps.Position.START;
       while (causes.size() <= RestoreGap.MAX_ACCEPTED) {
         var request = new FindRestoreGaps(point, options, position, isQuick);

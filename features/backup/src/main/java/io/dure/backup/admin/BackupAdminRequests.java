@@ -277,7 +277,11 @@ public final class BackupAdminRequests {
       notices.add("This broker's backup.secret cannot decrypt the users.");
     }
     return new DescribeRestorePoint.Response(
-        point.source().clusterId(), point.timeMs(), topics, notices);
+        point.source().clusterId(),
+        point.timeMs(),
+        topics,
+        notices,
+        opened.omissions().stream().map(RestorePoint.Omission::name).toList());
   }
 
   /** Returns tiered records in the form of release 0.2.0. */

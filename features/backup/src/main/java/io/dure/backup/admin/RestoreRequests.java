@@ -180,7 +180,29 @@ record RestoreRequests(BackupServices services, Downloads downloads) {
     Set<String> known = new HashSet<>(existing);
     opened.point().topics().forEach(it -> known.add(it.name()));
     reject(RestoreSelection.unknown(options.excluded(), known, ref.name()));
+    reject(incompleteness(opened, options));
     return RestorePlan.of(services, image, opened, id, options);
+  }
+
+  /** A restore omits an unavailable topic only if it excludes that by name. */
+  private static Optional<String> incompleteness(OpenedPoint opened, RestoreOptions options) {
+    List<String> omitted =
+        opened.omissions().stream()
+            .filter(it -> options.selects(it.name()))
+            .map(RestorePoint.Omission::text)
+            .toList();
+    if (omitted.isEmpty()) {
+      return Optional.empty();
+    }
+    String name = opened.point().name();
+    return Optional.of(
+        "The restore point %s is incomplete, because it omits unavailable topics: %s. Select another with --point%s."
+            .formatted(
+                name,
+                RestorePoint.listed(omitted),
+                options.topics().isEmpty()
+                    ? ", or restore the other topics with --point " + name + " --accept-gaps"
+                    : ""));
   }
 
   private Async<Unit> authorize(RestorePlan plan, UUID id, Access access) {

@@ -60,6 +60,13 @@ public record OpenedPoint(String url, BucketReader bucket, RestorePoint point, S
         .toList();
   }
 
+  /** Returns the topics that make the point incomplete, unless they have been purged since. */
+  public List<RestorePoint.Omission> omissions() {
+    return point.omissions().stream()
+        .filter(it -> !purged.contains(Keys.ofPurged(it.id())))
+        .toList();
+  }
+
   /** Returns what a restore of the whole point would omit. */
   public List<String> notices() {
     List<String> names =

@@ -187,7 +187,7 @@ class OnlyCopyIT {
     assertThat(run(cluster, "backup status"))
         .contains("logs-0, " + offsets(damage) + ": consumers cannot read them", damage.cause())
         .contains("backup accept-damage -b " + cluster.bootstrap() + " --topic=logs --partition 0");
-    assertThat(run(cluster, "backup create")).contains("1 unreadable range");
+    assertThat(fails(cluster, "backup create")).contains("the point lacks the offsets");
     assertThat(fails(cluster, "doctor"))
         .contains("critical", "Consumers cannot read the " + offsets(damage) + " of logs-0.");
     assertThat(cluster.broker(1).metrics()).contains("\ndure_backup_unreadable_ranges 1");

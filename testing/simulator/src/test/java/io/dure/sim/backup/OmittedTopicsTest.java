@@ -1,10 +1,13 @@
 package io.dure.sim.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.backup.format.Keys;
 import io.dure.base.NodeId;
+import io.dure.model.RestoreOptions;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,6 +42,21 @@ class OmittedTopicsTest {
         .singleElement()
         .asString()
         .contains("offline", complete.point().name());
+  }
+
+  @Test
+  void restoreOfIncompletePointMustExcludeTheOmittedTopic() {
+    StoredPoint complete = createAndFail(failing);
+    StoredPoint point = site.point();
+    ScriptedCluster target = new ScriptedCluster(2, 1, site.store.objects()).start();
+
+    assertThatThrownBy(() -> target.restore(point, RestoreOptions.CLUSTER))
+        .hasMessageContainingAll("is incomplete", "offline", complete.point().name());
+    assertThat(target.image().backup().restore()).isEmpty();
+
+    target.restore(point, RestoreOptions.CLUSTER.excluding(List.of("offline")));
+    target.awaitRestore();
+    assertThat(ScriptedCluster.valuesIn(target.point(), "online")).containsExactly("1");
   }
 
   @Test
