@@ -362,7 +362,7 @@ public final class Controller {
     return switch (command) {
       case Command.CreateTopics c -> new TopicCreations(context, assignments).create(c);
       case Command.DeleteTopics c -> new TopicDeletions(context, wallMs).delete(c);
-      case Command.RestoreTopic c -> decided(new DeletedTopics(context).restore(c));
+      case Command.RestoreTopic c -> decided(new DeletedTopics(context).restore(c, wallMs));
       case Command.PurgeTopics c -> new DeletedTopics(context).purge(c);
       case Command.CreatePartitions c -> new PartitionCreations(context, assignments).create(c);
       case Command.AlterReassignments c ->
@@ -382,7 +382,7 @@ public final class Controller {
       case Command.AlterQuotas c -> decided(new QuotaChanges(context).alter(c));
       case Command.ChangeJoinToken c -> decided(new JoinTokenChanges(context).change(c));
       case Command.ChangeMirror c -> decided(new MirrorChanges(context).decide(c));
-      case Command.ChangeBackup c -> new BackupChanges(context).decide(c.change());
+      case Command.ChangeBackup c -> new BackupChanges(context, wallMs).decide(c.change());
       case Command.UpdateMirroredPartitions c ->
           decided(new MirroredPartitionUpdates(context).update(c.updates()));
     };

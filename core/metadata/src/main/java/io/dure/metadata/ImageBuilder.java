@@ -65,6 +65,7 @@ final class ImageBuilder {
     final TopicImage before;
     final List<PartitionImage> partitions;
     final Map<String, String> configs;
+    Optional<RetentionPause> retentionPause;
     boolean usesDefaultReplicationFactor;
     boolean requiresBothReplicas;
 
@@ -73,6 +74,7 @@ final class ImageBuilder {
       before = topic;
       partitions = new ArrayList<>(topic.partitions());
       configs = new HashMap<>(topic.configs());
+      retentionPause = topic.retentionPause();
       usesDefaultReplicationFactor = topic.usesDefaultReplicationFactor();
       requiresBothReplicas = topic.requiresBothReplicas();
     }
@@ -87,7 +89,8 @@ final class ImageBuilder {
           usesDefaultReplicationFactor,
           requiresBothReplicas,
           before.storageName(),
-          before.deletedMs());
+          before.deletedMs(),
+          retentionPause);
     }
   }
 
@@ -103,6 +106,8 @@ final class ImageBuilder {
       case MetadataRecord.TopicDeleted r -> erase(r.topic());
       case MetadataRecord.TopicRetained r -> retain(r);
       case MetadataRecord.TopicRestored r -> restore(r);
+      case MetadataRecord.RetentionPaused r ->
+          topic(r.topic()).retentionPause = Optional.of(r.pause());
       case MetadataRecord.StorageNameSet r -> setStorageName(r);
       case MetadataRecord.PartitionCreated r -> create(r);
       case MetadataRecord.LeaderAppointed r -> appoint(r);
@@ -225,7 +230,8 @@ final class ImageBuilder {
             false,
             requiresBothReplicas,
             r.name(),
-            OptionalLong.empty()));
+            OptionalLong.empty(),
+            Optional.empty()));
   }
 
   private void addLive(TopicImage topic) {

@@ -60,6 +60,7 @@ public sealed interface MetadataRecord {
           IpNetwork.isCidr(r.acl().host()) ? FeatureLevel.EXTENDED_SECURITY : FeatureLevel.SECURITY;
       case AclDeleted _, ScramCredentialChanged _, QuotaChanged _ -> FeatureLevel.SECURITY;
       case JoinTokenChanged _, JoinTokenRemoved _ -> FeatureLevel.EXTENDED_SECURITY;
+      case RetentionPaused _ -> FeatureLevel.RELEASE_0_5;
       case TopicRetained _, TopicRestored _, StorageNameSet _ -> FeatureLevel.TOPIC_RESTORE;
       case MirrorChanged r
           when r.mirror().options().wideAcls() || r.mirror().options().stopOnDeleted() ->
@@ -306,6 +307,10 @@ public sealed interface MetadataRecord {
   /** A retained topic is available to clients again, under {@code name}. */
   @Id(57)
   record TopicRestored(TopicId topic, String name) implements Tagged {}
+
+  /** Sets {@link TopicImage#retentionPause}. */
+  @Id(73)
+  record RetentionPaused(TopicId topic, RetentionPause pause) implements Tagged {}
 
   /**
    * Directly follows the {@link TopicCreated} of a topic whose {@linkplain TopicImage#storageName

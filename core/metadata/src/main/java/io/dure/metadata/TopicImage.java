@@ -19,6 +19,7 @@ import java.util.TreeMap;
  *     It never changes, so nothing is moved when the topic is deleted or restored. It is the name
  *     at creation, unless another topic still had that storage name
  * @param deletedMs the wall-clock time of the deletion, if the topic is deleted but retained
+ * @param retentionPause the latest pause, if the topic has been restored or undeleted
  */
 public record TopicImage(
     TopicId id,
@@ -29,7 +30,8 @@ public record TopicImage(
     boolean usesDefaultReplicationFactor,
     boolean requiresBothReplicas,
     String storageName,
-    OptionalLong deletedMs) {
+    OptionalLong deletedMs,
+    Optional<RetentionPause> retentionPause) {
   public TopicImage {
     partitions = List.copyOf(partitions);
     configs = Map.copyOf(configs);
@@ -52,7 +54,8 @@ public record TopicImage(
         usesDefaultReplicationFactor,
         false,
         name,
-        OptionalLong.empty());
+        OptionalLong.empty(),
+        Optional.empty());
   }
 
   public boolean isDeleted() {
@@ -81,7 +84,8 @@ public record TopicImage(
         usesDefaultReplicationFactor,
         requiresBothReplicas,
         otherStorageName,
-        otherDeletedMs);
+        otherDeletedMs,
+        retentionPause);
   }
 
   /** Returns the largest number of voting replicas of a partition, which is at least 1. */
@@ -109,6 +113,7 @@ public record TopicImage(
         .forEach((key, value) ->
             records.add(new MetadataRecord.TopicConfigured(id, key, Optional.of(value))));
     partitions.forEach(partition -> partition.addRecords(records));
+    retentionPause.ifPresent(it -> records.add(new MetadataRecord.RetentionPaused(id, it)));
     deletedMs.ifPresent(atMs -> records.add(new MetadataRecord.TopicRetained(id, atMs)));
   }
 }

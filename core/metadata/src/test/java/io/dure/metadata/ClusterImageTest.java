@@ -85,6 +85,19 @@ class ClusterImageTest {
   }
 
   @Test
+  void retentionPauseOutlastsDeletionAndSnapshot() {
+    var pause = new RetentionPause(3, 5);
+    List<MetadataRecord> records =
+        List.of(
+            new MetadataRecord.RetentionPaused(id(1), pause),
+            new MetadataRecord.TopicRetained(id(1), 7));
+
+    ClusterImage read = ImageSnapshot.read(ImageSnapshot.write(twoTopics().apply(records, 100)));
+
+    assertThat(read.topic(id(1)).orElseThrow().retentionPause()).contains(pause);
+  }
+
+  @Test
   void snapshotPreservesSettingsAndFeatureLevels() {
     ClusterImage image =
         twoTopics()

@@ -470,12 +470,11 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   /**
-   * Returns the log start offset required by the retention settings. Only records below {@code
+   * Returns the log start offset required by the retention limits. Only records below {@code
    * committed} (exclusive) expire. If the entire active segment has expired, it is rolled first.
    */
-  public long retentionStartOffset(long committed, long completed, long wallMs) {
-    return rollIfExpired(
-        retention().retentionStartOffset(settings().retention(), committed, completed, wallMs));
+  public long retentionStartOffset(Retention limits, long committed, long completed, long wallMs) {
+    return rollIfExpired(retention().retentionStartOffset(limits, committed, completed, wallMs));
   }
 
   /** Like {@link #retentionStartOffset}, for the local limits of a tiered log. */

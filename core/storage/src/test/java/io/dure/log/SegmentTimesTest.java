@@ -48,7 +48,8 @@ class SegmentTimesTest {
   }
 
   private long retainedFrom() {
-    return log.retentionStartOffset(log.endOffset(), Long.MAX_VALUE, wallMs);
+    return log.retentionStartOffset(
+        log.settings().retention(), log.endOffset(), Long.MAX_VALUE, wallMs);
   }
 
   @Test

@@ -13,8 +13,10 @@ import io.dure.controller.topic.TopicCreations;
 import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.ProducerIdRange;
+import io.dure.metadata.RetentionPause;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.BackupClaim;
 import io.dure.metadata.backup.BackupImage;
@@ -43,9 +45,11 @@ public final class BackupChanges {
       rejected(WireError.INVALID_REQUEST, "The restore has already ended.");
 
   private final ControllerContext context;
+  private final long wallMs;
 
-  public BackupChanges(ControllerContext context) {
+  public BackupChanges(ControllerContext context, long wallMs) {
     this.context = context;
+    this.wallMs = wallMs;
   }
 
   public CommandJob decide(BackupChange change) {
@@ -324,6 +328,11 @@ public final class BackupChanges {
     List<MetadataRecord> records = new ArrayList<>();
     if (change.cancel()) {
       backup.restoringTopics().forEach(it -> records.add(new MetadataRecord.TopicDeleted(it.id())));
+    } else if (FeatureLevel.RELEASE_0_5.isReached(context.image())) {
+      RetentionPause pause = RetentionPause.until(wallMs);
+      backup
+          .restoringTopics()
+          .forEach(it -> records.add(new MetadataRecord.RetentionPaused(it.id(), pause)));
     }
     records.add(new MetadataRecord.RestoreChanged(restore.get().in(phase)));
     context.append(records);

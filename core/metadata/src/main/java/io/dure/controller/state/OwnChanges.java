@@ -97,8 +97,9 @@ record OwnChanges(ClusterImage before, ClusterImage after) {
       case MetadataRecord.RemoteRangeChanged(PartitionId id, var _) ->
           entry("added the tiered records of a backup to topic %s", name(id.topic()))
               .filter(_ -> isNew(id.topic()));
-      // These accompany the creation of a topic.
-      case MetadataRecord.StorageNameSet _,
+      // These accompany the creation or the restore of a topic.
+      case MetadataRecord.RetentionPaused _,
+          MetadataRecord.StorageNameSet _,
           MetadataRecord.BothReplicasRequired _,
           MetadataRecord.DefaultReplicationFactorSet _,
           MetadataRecord.ManuallyAssigned _,

@@ -1,12 +1,15 @@
 package io.dure.controller.topic;
 
+import io.dure.config.TopicKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.CommandJob;
 import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.TopicNames;
 import io.dure.memory.MemoryBudget;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.RetentionPause;
 import io.dure.metadata.TopicImage;
 import io.dure.security.AclOperation;
 import io.dure.security.Author;
@@ -26,7 +29,7 @@ public final class DeletedTopics {
   }
 
   /** Restores a topic. Repeating a command that has taken effect succeeds. */
-  public CommandResult restore(Command.RestoreTopic command) {
+  public CommandResult restore(Command.RestoreTopic command, long wallMs) {
     Command.Deletion deletion = command.deletion();
     String name = command.name();
     if (context.image().topic(name).filter(it -> it.id().equals(deletion.topic())).isPresent()) {
@@ -44,8 +47,20 @@ public final class DeletedTopics {
     if (rejection.isPresent()) {
       return new CommandResult.Rejected(rejection.get());
     }
-    context.append(List.of(new MetadataRecord.TopicRestored(deletion.topic(), name)));
+    var restored = new MetadataRecord.TopicRestored(deletion.topic(), name);
+    context.append(
+        FeatureLevel.RELEASE_0_5.isReached(context.image())
+            ? List.of(retentionPause(deletion, wallMs), restored)
+            : List.of(restored));
     return new CommandResult.DeletedTopicsChanged();
+  }
+
+  private MetadataRecord retentionPause(Command.Deletion deletion, long wallMs) {
+    TopicImage topic = context.image().topic(deletion.topic()).orElseThrow();
+    long retentionMs = context.effectiveSettings(topic.configs()).get(TopicKeys.RETENTION_MS);
+    var pause = new RetentionPause(Math.max(0, wallMs - deletion.deletedMs()), wallMs);
+    return new MetadataRecord.RetentionPaused(
+        topic.id(), topic.retentionPause().map(it -> pause.after(it, retentionMs)).orElse(pause));
   }
 
   private static CommandResult rejected(WireError error, String message) {

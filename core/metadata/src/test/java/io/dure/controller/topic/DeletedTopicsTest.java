@@ -92,7 +92,10 @@ class DeletedTopicsTest {
 
     assertThat(restore(deletion, "t")).isEqualTo(WireError.NONE);
 
-    assertThat(cluster.topic("t")).isEqualTo(before);
+    assertThat(cluster.topic("t"))
+        .usingRecursiveComparison()
+        .ignoringFields("retentionPause")
+        .isEqualTo(before);
     assertThat(cluster.image.forClients().changedSince(view).changedPartitions()).hasSize(2);
     assertThat(restore(deletion, "t")).as("a retry").isEqualTo(WireError.NONE);
   }

@@ -18,6 +18,7 @@ import io.dure.metadata.MirroredPartition;
 import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.ProducerIdRange;
 import io.dure.metadata.QuotaEntity;
+import io.dure.metadata.RetentionPause;
 import io.dure.metadata.backup.BackupClaim;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.backup.RestoreImage;
@@ -154,6 +155,7 @@ class MetadataCodecTest {
           new MetadataRecord.JoinTokenRemoved("id"),
           new MetadataRecord.TopicRetained(TopicId.METADATA, 1L << 41),
           new MetadataRecord.TopicRestored(TopicId.METADATA, "orders"),
+          new MetadataRecord.RetentionPaused(TOPIC, new RetentionPause(7, 1L << 41)),
           new MetadataRecord.StorageNameSet(TopicId.METADATA, "orders+01"),
           new MetadataRecord.BothReplicasRequired(TOPIC, true),
           new MetadataRecord.MirrorChanged(

@@ -60,7 +60,7 @@ class LogDirectoryTest {
     assertThat(log.lookup(0).largest()).isEmpty();
     assertThat(log.abortedIn(0, 0)).isEmpty();
     assertThat(log.producersAtStart().remaining()).isZero();
-    assertThat(log.retentionStartOffset(0, 0, 1_000)).isZero();
+    assertThat(log.retentionStartOffset(log.settings().retention(), 0, 0, 1_000)).isZero();
     assertThat(log.beginCompaction(0, 1_000)).isEmpty();
     log.repair().moveRecoveryPoint(true);
     assertThat(log.repair().scrub(0)).isEmpty();

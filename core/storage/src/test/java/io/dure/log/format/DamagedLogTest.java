@@ -132,7 +132,7 @@ class DamagedLogTest {
 
     log.appendAsLeader(LogFixture.batch(1, 600, 1), 2, 0);
     LogFixture.flush(log);
-    assertThat(log.retentionStartOffset(94, 0, Long.MAX_VALUE / 2))
+    assertThat(log.retentionStartOffset(log.settings().retention(), 94, 0, Long.MAX_VALUE / 2))
         .as("rolls a new segment")
         .isEqualTo(94);
     log.releaseIdleResources();

@@ -170,10 +170,11 @@ class LogSettingsTest {
                 .get(),
             5); // 0 to 4 s
 
-    assertThat(log.retentionStartOffset(5, 0, 10_000)).isZero();
-    assertThat(log.retentionStartOffset(5, 0, 12_500)).isEqualTo(3);
-    assertThat(log.retentionStartOffset(5, 0, 1_000_000)).isEqualTo(5);
-    assertThat(log.retentionStartOffset(2, 0, 1_000_000)).isLessThanOrEqualTo(2);
+    assertThat(log.retentionStartOffset(log.settings().retention(), 5, 0, 10_000)).isZero();
+    assertThat(log.retentionStartOffset(log.settings().retention(), 5, 0, 12_500)).isEqualTo(3);
+    assertThat(log.retentionStartOffset(log.settings().retention(), 5, 0, 1_000_000)).isEqualTo(5);
+    assertThat(log.retentionStartOffset(log.settings().retention(), 2, 0, 1_000_000))
+        .isLessThanOrEqualTo(2);
   }
 
   @Test
@@ -183,8 +184,8 @@ class LogSettingsTest {
     log.settings(
         Modified.of(log.settings()).with(LogSettings::retention, keeping(10_000, -1)).get());
 
-    assertThat(log.retentionStartOffset(5, 0, 13_000)).isZero();
-    assertThat(log.retentionStartOffset(5, 0, 13_500)).isEqualTo(4);
+    assertThat(log.retentionStartOffset(log.settings().retention(), 5, 0, 13_000)).isZero();
+    assertThat(log.retentionStartOffset(log.settings().retention(), 5, 0, 13_500)).isEqualTo(4);
   }
 
   @Test
@@ -197,7 +198,7 @@ class LogSettingsTest {
                 .get(),
             5);
 
-    assertThat(log.retentionStartOffset(5, 0, 0)).isEqualTo(3);
+    assertThat(log.retentionStartOffset(log.settings().retention(), 5, 0, 0)).isEqualTo(3);
   }
 
   @Test
@@ -210,10 +211,14 @@ class LogSettingsTest {
                 .get(),
             5);
 
-    assertThat(log.retentionStartOffset(5, 0, 0)).as("not expired").isZero();
-    assertThat(log.retentionStartOffset(5, 0, 1_000_000)).as("beyond the limit").isEqualTo(1);
-    assertThat(log.retentionStartOffset(5, 3, 1_000_000)).isEqualTo(3);
-    assertThat(log.retentionStartOffset(5, 5, 1_000_000)).isEqualTo(5);
+    assertThat(log.retentionStartOffset(log.settings().retention(), 5, 0, 0))
+        .as("not expired")
+        .isZero();
+    assertThat(log.retentionStartOffset(log.settings().retention(), 5, 0, 1_000_000))
+        .as("beyond the limit")
+        .isEqualTo(1);
+    assertThat(log.retentionStartOffset(log.settings().retention(), 5, 3, 1_000_000)).isEqualTo(3);
+    assertThat(log.retentionStartOffset(log.settings().retention(), 5, 5, 1_000_000)).isEqualTo(5);
   }
 
   @Test
@@ -223,7 +228,8 @@ class LogSettingsTest {
             Modified.of(LogSettings.DEFAULT).with(LogSettings::retention, Retention.FOREVER).get(),
             5);
 
-    assertThat(log.retentionStartOffset(5, 0, Long.MAX_VALUE / 2)).isZero();
+    assertThat(log.retentionStartOffset(log.settings().retention(), 5, 0, Long.MAX_VALUE / 2))
+        .isZero();
   }
 
   // ---- compaction

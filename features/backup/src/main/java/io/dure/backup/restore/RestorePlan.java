@@ -74,13 +74,6 @@ public record RestorePlan(
     RestorePoint point = opened.point();
     List<RestorePoint.Topic> all = opened.topics(RestorePoint.Kind.USER);
     Set<String> available = all.stream().map(RestorePoint.Topic::name).collect(toSet());
-    for (RestorePoint.Omission it : point.omissions()) {
-      if (options.topics().contains(it.name())) {
-        throw permanent(
-            "The restore point %s omits the unavailable topic %s. Select another with --point."
-                .formatted(point.name(), it.text()));
-      }
-    }
     Optional<String> unknown = RestoreSelection.unknown(options.topics(), available, point.name());
     if (unknown.isPresent()) {
       throw permanent(unknown.get());
@@ -292,7 +285,8 @@ public record RestorePlan(
     TopicSettings effective = services.settingsOf(settings, image);
     long retentionMs = effective.get(TopicKeys.RETENTION_MS);
     long ageMs = services.wallMs() - point.timeMs();
-    if (effective.get(TopicKeys.CLEANUP_POLICY).contains("delete")
+    if (!FeatureLevel.RELEASE_0_5.isReached(image)
+        && effective.get(TopicKeys.CLEANUP_POLICY).contains("delete")
         && retentionMs >= 0
         && ageMs > retentionMs / 10) {
       notice.accept(

@@ -26,7 +26,6 @@ import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
-import io.dure.metadata.backup.CopiedTopics;
 import io.dure.metadata.backup.MeasuredSize;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.backup.RemoteRange.Span;
@@ -197,10 +196,13 @@ public final class Offloader {
             view.start(),
             wanted,
             view.history(log.epoch(), log.highWatermark()));
-    Retention total =
-        CopiedTopics.isReadOnly(now, id.topic()) ? Retention.FOREVER : log.retention();
     return new State(
-        id, log.epoch(), readings, view.wholeSegmentBytes(), total, view.hasCompactedOffsets());
+        id,
+        log.epoch(),
+        readings,
+        view.wholeSegmentBytes(),
+        log.retention(),
+        view.hasCompactedOffsets());
   }
 
   /** A leader of release 0.2.0 would delete the remote records of a mirror's copy at the switch. */

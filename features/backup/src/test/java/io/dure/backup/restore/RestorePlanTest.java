@@ -187,7 +187,7 @@ class RestorePlanTest {
   }
 
   @Test
-  void retentionThatWouldDeleteTheRecordsIsAnnounced() {
+  void retentionThatWouldDeleteTheRecordsIsAnnouncedBeforeFinalizing() {
     ageMs = 8 * DAY_MS;
     RestorePoint.Topic old = topic("old", Map.of());
     RestorePoint.Topic table = topic("table", Map.of("cleanup.policy", "compact"));

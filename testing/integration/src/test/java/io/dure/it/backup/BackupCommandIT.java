@@ -116,6 +116,84 @@ class BackupCommandIT {
   }
 
   @Test
+  void createFailsIfItsPointNeedsAnObjectThatWasJustLost() throws Exception {
+    try (ClusterFork cluster = start(1, "a", true);
+        var client = new BackupClient(cluster)) {
+      fill(client);
+      long pointMs = client.status().newest().orElseThrow().timeMs();
+      client.awaitStatus(it -> it.health().orElseThrow().checkedMs().orElse(0L) >= pointMs);
+      Files.delete(chunks().getFirst());
+
+      // The controller's own check may already have replaced the point.
+      var result = DureProcess.run(bootstrap, "", "backup", "create");
+      String point = result.out().replaceFirst("(?s).*stored restore point (\\S+).*", "$1");
+      run(result.status(), "backup verify --point " + point);
+
+      succeeds("backup create --full");
+      assertThat(succeeds("backup verify")).contains("is intact");
+    }
+  }
+
+  @Test
+  void pointWithoutAnUnavailableTopicIsIncomplete() throws Exception {
+    String complete;
+    String incomplete;
+    try (ClusterFork cluster = start(3, "a", true);
+        var client = new BackupClient(cluster)) {
+      cluster.create("single", List.of(3), Map.of());
+      client.produce("single", 0, 10);
+      fill(client);
+      complete = client.status().newest().orElseThrow().name();
+      cluster.broker(3).stop();
+
+      assertThat(fails("backup create")).contains("omits 1 unavailable topic", "single", complete);
+      incomplete = client.status().newest().orElseThrow().name();
+      assertThat(succeeds("backup status")).contains("old, incomplete");
+      assertThat(fails("backup verify")).contains("is incomplete; read");
+      assertThat(succeeds("backup verify --point " + complete)).contains("is intact");
+    }
+    try (ClusterFork cluster = start(1, "b", false);
+        var client = new BackupClient(cluster)) {
+      String restore = "backup restore --yes --from " + store();
+      for (String options : List.of("", " --accept-gaps", " --point " + incomplete)) {
+        assertThat(fails(restore + options)).contains("is incomplete", complete);
+      }
+      assertThat(succeeds(restore + " --accept-gaps --point " + incomplete))
+          .contains("the point lacks the topic single");
+      succeeds(restore + " --topic single --point " + complete);
+
+      assertThat(client.values("orders")).hasSize(200);
+      assertThat(client.values("single")).hasSize(10);
+    }
+  }
+
+  @Test
+  void restoredAndUndeletedRecordsOutlastRetentionChecksAndAKill() throws Exception {
+    try (ClusterFork cluster = start(1, "a", true, "log.retention.check.interval.ms=200");
+        var client = new BackupClient(cluster)) {
+      for (String topic : List.of("deleted", "expired")) {
+        client.create(topic, 1, Map.of("retention.ms", "25000"));
+        client.produce(topic, 0, 20);
+      }
+      String point = client.takePoint().name();
+      client.admin().deleteTopics(List.of("deleted")).all().get();
+      BackupClient.eventually().until(() -> client.values("expired").isEmpty());
+
+      succeeds("backup restore --topic expired --as back --point " + point);
+      succeeds("topic restore deleted");
+      cluster.broker(1).kill();
+      cluster.broker(1).restart();
+
+      // This topic shows that retention has run again.
+      client.create("witness", 1, Map.of("retention.ms", "1000"));
+      client.produce("witness", 0, 1);
+      BackupClient.eventually().until(() -> client.values("witness").isEmpty());
+      assertThat(client.values("back")).hasSize(20);
+      assertThat(client.values("deleted")).hasSize(20);
+    }
+  }
+
+  @Test
   void unusableStoreFailsCreateAndIsNotShownAsHealthy() throws Exception {
     Files.writeString(store(), "not a directory");
     try (ClusterFork _ = start(1, "a", true)) {
@@ -254,14 +332,15 @@ class BackupCommandIT {
     return directory.resolve("store");
   }
 
-  private ClusterFork start(int brokers, String name, boolean hasBackup) throws IOException {
+  private ClusterFork start(int brokers, String name, boolean hasBackup, String... more)
+      throws IOException {
     String url = hasBackup ? "file://" + store() : "";
+    String[] settings =
+        Stream.concat(
+                Stream.of("backup.url=" + url, "backup.request.timeout.ms=5000"), Stream.of(more))
+            .toArray(String[]::new);
     var cluster =
-        ClusterFork.start(
-            brokers,
-            Files.createDirectory(directory.resolve(name)),
-            "backup.url=" + url,
-            "backup.request.timeout.ms=5000");
+        ClusterFork.start(brokers, Files.createDirectory(directory.resolve(name)), settings);
     bootstrap = cluster.bootstrap();
     return cluster;
   }

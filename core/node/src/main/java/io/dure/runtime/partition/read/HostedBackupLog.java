@@ -62,7 +62,7 @@ public record HostedBackupLog(ReplicaHost host) implements BackupLog {
 
   @Override
   public Retention retention() {
-    return host.log().settings().retention();
+    return host.start().retention();
   }
 
   @Override

@@ -140,6 +140,12 @@ public final class LogStartOffset {
     return true;
   }
 
+  /** Returns the limits that apply now, to the local and the remote records together. */
+  public Retention retention() {
+    return EffectiveRetention.of(
+        metadata.image(), partition.image().id(), groupCommitLog.log(), context.clock().wallMs());
+  }
+
   /**
    * Deletes the expired records of a leader. From the offset {@code completed} on, they are spared
    * within {@code share.retention.bytes}, unless the disk is nearly full. Time-based retention
@@ -148,8 +154,8 @@ public final class LogStartOffset {
    * @return false if the call is to be repeated after a load
    */
   boolean applyRetention(long completed) {
-    Retention retention = groupCommitLog.log().settings().retention();
-    if (retention.isLimited() && !isReadOnly()) {
+    Retention retention = retention();
+    if (retention.isLimited()) {
       long wallMs = context.clock().wallMs();
       // Records expire in the order of their offsets, and the remote ones come first.
       RemoteRange range = metadata.image().backup().remoteOf(partition.image().id());
@@ -165,7 +171,8 @@ public final class LogStartOffset {
               .loads()
               .attempt(() ->
                   prepared(
-                      log.retentionStartOffset(partition.highWatermark(), unspared, expiryMs)));
+                      log.retentionStartOffset(
+                          retention, partition.highWatermark(), unspared, expiryMs)));
       start.ifPresent(this::moveTo);
       return start.isPresent();
     }
