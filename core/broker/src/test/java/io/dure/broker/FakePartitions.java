@@ -160,6 +160,15 @@ public class FakePartitions implements Partitions {
   }
 
   @Override
+  public void appendUnsequenced(
+      PartitionId partition,
+      UnsequencedBatch batch,
+      Executor caller,
+      Consumer<AppendOutcome> done) {
+    append(partition, batch.bytes(), -1, batch.deadlineMs(), caller, done);
+  }
+
+  @Override
   public void append(
       PartitionId partition,
       ByteBuffer batches,

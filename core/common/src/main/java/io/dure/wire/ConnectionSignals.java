@@ -58,6 +58,12 @@ public interface ConnectionSignals {
   default void setBacklogged(boolean backlogged) {}
 
   /**
+   * Records that the client writes batches without a producer ID, so that a broker that stops must
+   * let it leave first.
+   */
+  default void onUnsequencedWrite(boolean isAcknowledged) {}
+
+  /**
    * Closes the connection once the responses completed so far have been sent. A client requests
    * cluster metadata over its existing connections, and would otherwise keep querying this node
    * indefinitely.

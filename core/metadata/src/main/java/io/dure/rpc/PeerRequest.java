@@ -1,5 +1,6 @@
 package io.dure.rpc;
 
+import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.codec.Id;
@@ -182,6 +183,40 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
   @Id(75)
   record QuorumEpoch() implements PeerRequest<QuorumEpoch.Response> {
     public record Response(int epoch) {}
+  }
+
+  /**
+   * A former leader passes on validated batches without a producer ID, to be appended in order.
+   *
+   * @param timeoutMs how long the leader waits for their commit
+   */
+  @Id(78)
+  record ForwardBatches(
+      NodeId from, PartitionId partition, List<ByteBuffer> batches, long timeoutMs)
+      implements PeerRequest<ForwardBatches.Response> {
+    /** One result for each batch, or none if nothing was appended and the sender must retry. */
+    public record Response(List<Result> results) {}
+
+    public sealed interface Result {}
+
+    @Id(1)
+    public record Committed(long baseOffset, long appendTimeMs, long logStart) implements Result {}
+
+    @Id(2)
+    public record Rejected(short errorCode, String reason) implements Result {}
+  }
+
+  /**
+   * The leader of an epoch waits until the node has forwarded the partition's batches that clients
+   * have sent to it so far.
+   */
+  @Id(79)
+  record AwaitForwarded(PartitionId partition, int epoch)
+      implements PeerRequest<AwaitForwarded.Response> {
+    /**
+     * @param forwards whether the node still forwards the partition's batches
+     */
+    public record Response(boolean forwards) {}
   }
 
   /** One deletion of a topic, identified by its wall-clock time. */

@@ -7,6 +7,7 @@ import io.dure.metadata.TopicImage;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.metadata.MetadataHost;
 import io.dure.runtime.peer.PeerMessage;
+import java.util.function.BooleanSupplier;
 
 /**
  * Transfers the leadership of a broker's partitions before its process exits. Requests new leaders
@@ -26,11 +27,18 @@ final class ControlledShutdown {
   private final LoopContext context;
   private final MetadataHost metadata;
   private final long deadlineMs;
+  private final BooleanSupplier isClosed;
   private final Runnable then;
   private long lingerUntilMs = Long.MIN_VALUE;
   private boolean metadataTransferStarted;
 
-  ControlledShutdown(LoopContext context, MetadataHost metadata, long deadlineMs, Runnable then) {
+  ControlledShutdown(
+      LoopContext context,
+      MetadataHost metadata,
+      long deadlineMs,
+      BooleanSupplier isClosed,
+      Runnable then) {
+    this.isClosed = isClosed;
     this.context = context;
     this.metadata = metadata;
     this.deadlineMs = deadlineMs;
@@ -50,10 +58,18 @@ final class ControlledShutdown {
     }
     boolean done = !leads && !metadata.isTransferringLeadership() && nowMs >= lingerUntilMs;
     if (done || nowMs >= deadlineMs) {
+      sendStoppingUntilClosed();
       then.run();
     } else {
       sendStopping();
       context.loop().schedule(REPEAT_MS, this::step);
+    }
+  }
+
+  private void sendStoppingUntilClosed() {
+    if (!isClosed.getAsBoolean()) {
+      sendStopping();
+      context.loop().schedule(REPEAT_MS, this::sendStoppingUntilClosed);
     }
   }
 

@@ -137,7 +137,8 @@ public final class Node {
               metadata.published(),
               new CoordinatorListeners(listeners),
               replicaSettings,
-              requests));
+              requests,
+              this::partitions));
     }
     this.partitions =
         new PartitionRouter(List.copyOf(replicasByLoop), metadata.published(), listeners);
@@ -485,8 +486,17 @@ public final class Node {
     metadataLoop()
         .run(() ->
             new ControlledShutdown(
-                    contexts.getFirst(), metadata, environment.clock().nowMs() + withinMs, then)
+                    contexts.getFirst(),
+                    metadata,
+                    environment.clock().nowMs() + withinMs,
+                    () -> closed,
+                    then)
                 .step());
+  }
+
+  /** See {@link PartitionRouter#afterForwarded}. */
+  public void afterForwarded(Runnable then) {
+    partitions.afterForwarded(then);
   }
 
   /**

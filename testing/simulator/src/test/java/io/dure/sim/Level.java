@@ -4,6 +4,7 @@ import io.dure.broker.group.TxnOffsetsSimulation;
 import io.dure.sim.backup.BackupSimulation;
 import io.dure.sim.backup.TiersSimulation;
 import io.dure.sim.balance.DiskSimulation;
+import io.dure.sim.balance.MoveSimulation;
 import io.dure.sim.balance.TrafficSimulation;
 import io.dure.sim.combined.CombinedSimulation;
 import io.dure.sim.compaction.CompactionSimulation;
@@ -43,7 +44,8 @@ public record Level(String name, int weight, int patchSeeds, List<Simulation> si
               "balance",
               1,
               Simulation.of("disks", DiskSimulation::run),
-              Simulation.of("traffic", TrafficSimulation::run)),
+              Simulation.of("traffic", TrafficSimulation::run),
+              Simulation.of("moves", MoveSimulation::run)),
           of("queues", 2, new QueueSimulation()),
           of("mirror", 2, new MirrorSimulation()),
           of("backup", 3, new BackupSimulation()),

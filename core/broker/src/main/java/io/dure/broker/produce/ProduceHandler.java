@@ -40,7 +40,8 @@ import org.apache.kafka.common.message.ProduceResponseData;
  *
  * <p>Runs on the connection's event loop without blocking it. acks=1 is treated as acks=all, so
  * records are acknowledged only once a majority of replicas has them. With acks=0 no response is
- * sent, and an error closes the connection, as in Kafka.
+ * sent, and an error closes the connection, as in Kafka. Unlike in Kafka, a former leader forwards
+ * batches without a producer ID.
  */
 public final class ProduceHandler implements Handler<ProduceRequestData, ProduceResponseData> {
   private static final short FIRST_VERSION_WITH_TOPIC_IDS = 13;
@@ -90,7 +91,11 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
     boolean mayUseId = mayUseTransactionalId(request, context.access());
     String transactionalId = Optional.ofNullable(request.transactionalId()).orElse("");
     var appends =
-        new Appends(context, transactionalId, cluster.nowMs() + Math.max(0, request.timeoutMs()));
+        new Appends(
+            context,
+            transactionalId,
+            request.acks() != 0,
+            cluster.nowMs() + Math.max(0, request.timeoutMs()));
     for (TopicProduceData topicData : request.topicData()) {
       Optional<TopicImage> topic = topic(image, topicData, context.version());
       Optional<WireError> rejection =
@@ -248,11 +253,14 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
   private final class Appends {
     private final RequestContext context;
     private final String transactionalId;
+    private final boolean isAcknowledged;
     private final long deadlineMs;
     private final TransactionalProduce transactional;
     private int validating = 1; // includes the handler itself until it has seen all batches
 
-    Appends(RequestContext context, String transactionalId, long deadlineMs) {
+    Appends(
+        RequestContext context, String transactionalId, boolean isAcknowledged, long deadlineMs) {
+      this.isAcknowledged = isAcknowledged;
       this.context = context;
       this.transactionalId = transactionalId;
       this.deadlineMs = deadlineMs;
@@ -270,15 +278,25 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
       var partition = new PartitionId(topic.id(), index);
       if (BatchValidator.isTransactional(batch)) {
         transactional.add(partition, new NamedPartition(topic.storageName(), index), batch, slot);
-        return;
+      } else if (BatchFormat.producerId(batch, batch.position()) == BatchFormat.NO_PRODUCER) {
+        context.signals().onUnsequencedWrite(isAcknowledged);
+        var unsequenced =
+            new Partitions.UnsequencedBatch(batch, connectionId(), isAcknowledged, deadlineMs);
+        partitions.appendUnsequenced(partition, unsequenced, context.loop(), slot::outcome);
+      } else {
+        partitions.append(
+            partition,
+            batch,
+            -1, // produce requests do not specify a leader epoch
+            deadlineMs,
+            context.loop(),
+            slot::outcome);
       }
-      partitions.append(
-          partition,
-          batch,
-          -1, // produce requests do not specify a leader epoch
-          deadlineMs,
-          context.loop(),
-          slot::outcome);
+    }
+
+    private long connectionId() {
+      int client = 31 * context.clientHost().hashCode() + context.clientId().hashCode();
+      return ((long) client << 32) + context.clientPort();
     }
 
     void finishOne() {

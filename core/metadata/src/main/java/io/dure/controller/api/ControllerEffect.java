@@ -39,7 +39,10 @@ public sealed interface ControllerEffect {
     }
   }
 
-  record PartitionFence(PartitionId partition, int epoch) {}
+  /**
+   * @param isPlanned whether the election replaces a working leader
+   */
+  record PartitionFence(PartitionId partition, int epoch, boolean isPlanned) {}
 
   /**
    * Run {@code work} on another thread, and pass the event that it returns to the controller. The

@@ -210,7 +210,7 @@ public final class Appointments {
    * ControllerContext#byLeadership}. The current leader has no precedence over a replica with a
    * better leader rank.
    */
-  List<NodeId> candidates(
+  private List<NodeId> candidates(
       PartitionElection partitionElection, PartitionImage partition, VotingSet wanted) {
     Set<NodeId> candidates = new LinkedHashSet<>();
     List<NodeId> byLeadership = context.byLeadership(wanted.voters());
@@ -232,7 +232,7 @@ public final class Appointments {
     return responses.responses().size() < live && isWithinPlannedWait(partitionElection);
   }
 
-  boolean isWithinPlannedWait(PartitionElection partitionElection) {
+  private boolean isWithinPlannedWait(PartitionElection partitionElection) {
     return context.nowMs() - partitionElection.waitStartMs()
         < context.responseTimeoutMs(PLANNED_WAIT_MS);
   }

@@ -21,11 +21,10 @@ final class PartitionElection {
   private final boolean planned;
   private final Optional<NodeId> desiredLeader;
   private final List<NodeId> stuck;
-  private final long startedMs;
   private final Map<NodeId, ReceivedResponse> responses = new HashMap<>();
   private int epoch;
   private long requestedMs;
-  private Optional<NodeId> deferred = Optional.empty();
+  private Optional<NodeId> awaitedLeader = Optional.empty();
   private long waitStartMs;
 
   /**
@@ -71,7 +70,6 @@ final class PartitionElection {
     this.epoch = epoch;
     this.planned = planned;
     this.stuck = List.copyOf(stuck);
-    startedMs = nowMs;
     requestedMs = nowMs;
     waitStartMs = nowMs;
   }
@@ -98,10 +96,6 @@ final class PartitionElection {
     return stuck;
   }
 
-  long startedMs() {
-    return startedMs;
-  }
-
   long requestedMs() {
     return requestedMs;
   }
@@ -110,18 +104,19 @@ final class PartitionElection {
     requestedMs = nowMs;
   }
 
-  /** Exempts a replica from the fence until {@link #endDeferral}. */
-  void defer(NodeId node) {
-    deferred = Optional.of(node);
+  /** Exempts all replicas except the leader from the fence until {@link #endLeaderWait}. */
+  void awaitLeader(NodeId leader) {
+    awaitedLeader = Optional.of(leader);
   }
 
-  Optional<NodeId> deferred() {
-    return deferred;
+  Optional<NodeId> awaitedLeader() {
+    return awaitedLeader;
   }
 
-  void endDeferral(long nowMs) {
-    deferred = Optional.empty();
+  void endLeaderWait(long nowMs) {
+    awaitedLeader = Optional.empty();
     waitStartMs = nowMs;
+    requestedMs = nowMs;
   }
 
   /** Returns the time since which the election has waited for the replicas that it fenced last. */

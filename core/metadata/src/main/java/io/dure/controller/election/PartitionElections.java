@@ -78,7 +78,7 @@ public final class PartitionElections {
     this.probes = new StaleFenceProbes(context);
     this.waits = new MissingReplicaWaits(context);
     this.appointments = new Appointments(context, waits, this::close);
-    this.fences = new ElectionFences(context, appointments);
+    this.fences = new ElectionFences(context);
     lostScans = new BrokerScans(context, this::scanLost);
     liveScans = new BrokerScans(context, this::scanLive);
     tickPass = context.backlog().pass(Backlog.Lane.ELECTIONS, this::tickJob);
@@ -338,7 +338,7 @@ public final class PartitionElections {
       return;
     }
     if (partition.get().leader().filter(event.from()::equals).isPresent()) {
-      fences.fenceDeferred(partitionElection);
+      fences.fenceFollowers(partitionElection, partition.get());
     }
     if (response.epoch() == ControllerEvent.FenceResponse.DISK_FAILED) {
       partitionElection.onDiskFailed(event.from(), event.incarnation(), event.imageEnd());
@@ -392,9 +392,7 @@ public final class PartitionElections {
       close(partitionElection.partition());
       return;
     }
-    if (!appointments.isWithinPlannedWait(partitionElection)) {
-      fences.fenceDeferred(partitionElection);
-    }
+    fences.fenceFollowersIfDue(partitionElection, partition.get());
     if (appointments.decide(partitionElection, partition.get())) {
       return;
     }
@@ -403,7 +401,8 @@ public final class PartitionElections {
         >= context.responseTimeoutMs(context.settings().fenceResendMs()) + graceMs) {
       fences.requestMissingFences(partitionElection, partition.get());
     }
-    if (nowMs - partitionElection.startedMs()
+    if (partitionElection.awaitedLeader().isEmpty()
+        && nowMs - partitionElection.waitStartMs()
             >= context.responseTimeoutMs(context.settings().leaderLostAfterMs()) + graceMs
         && partition.get().leader().isPresent()) {
       context.enqueue(new MetadataRecord.LeaderLost(partition.get().id(), partition.get().epoch()));
@@ -416,14 +415,12 @@ public final class PartitionElections {
    */
   private boolean electIfLeaderless(PartitionImage partition) {
     ClusterImage image = context.image();
-    boolean led =
-        partition
-            .leader()
-            .flatMap(image::broker)
-            .filter(leader ->
-                leader.live() && leader.incarnation().equals(partition.leaderIncarnation()))
-            .isPresent();
-    if (led || isOpen(partition.id())) {
+    boolean led = fences.hasLiveLeader(partition);
+    PartitionElection running = open.get(partition.id());
+    if (running != null) {
+      fences.fenceFollowersIfDue(running, partition);
+    }
+    if (led || running != null) {
       return !led;
     }
     if (partition.epoch() < 0) {
@@ -450,8 +447,8 @@ public final class PartitionElections {
   private PartitionElection start(PartitionImage partition, PartitionElection partitionElection) {
     context.backlog().spend(Work.LOOKUP);
     open.put(partition.id(), partitionElection);
-    if (partitionElection.isPlanned()) {
-      fences.deferDistantSuccessor(partitionElection, partition);
+    if (partitionElection.isPlanned() && fences.hasLiveLeader(partition)) {
+      partition.leader().ifPresent(partitionElection::awaitLeader);
     }
     fences.requestMissingFences(partitionElection, partition);
     return partitionElection;

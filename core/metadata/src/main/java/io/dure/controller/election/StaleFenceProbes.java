@@ -46,7 +46,8 @@ final class StaleFenceProbes {
     for (NodeId node : nodes) {
       if (context.image().isLive(node)) {
         await(partition, List.of(node));
-        context.fence(node, new ControllerEffect.PartitionFence(partition.id(), partition.epoch()));
+        context.fence(
+            node, new ControllerEffect.PartitionFence(partition.id(), partition.epoch(), false));
       }
     }
   }
@@ -113,7 +114,7 @@ final class StaleFenceProbes {
     if (partition.isEmpty()) {
       end(node, id);
     } else if (!beingElected.contains(id)) {
-      context.fence(node, new ControllerEffect.PartitionFence(id, partition.get().epoch()));
+      context.fence(node, new ControllerEffect.PartitionFence(id, partition.get().epoch(), false));
     }
   }
 }

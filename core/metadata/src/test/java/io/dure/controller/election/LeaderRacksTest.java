@@ -213,7 +213,7 @@ class LeaderRacksTest {
   }
 
   @Test
-  void successorInAnotherRackIsFencedAfterLeader() {
+  void successorIsFencedAfterLeader() {
     PartitionId id = assign(3, 5, 1);
     prefer("a,b");
     electPreferred();
@@ -230,10 +230,11 @@ class LeaderRacksTest {
     prefer("a,b");
     electPreferred();
     cluster.respondToFence(5, id, 1, 0, 10);
-    cluster.advanceTime(300, 1, 2, 3, 4, 5);
+    cluster.advanceTime(4_100, 1, 2, 3, 4, 5);
     assertThat(cluster.fenceSentTo(1, id)).contains(1);
 
     cluster.respondToFence(1, id, 1, 0, 10);
+    cluster.advanceTime(300, 1, 2, 3, 4, 5);
     assertThat(partition().leader()).contains(node(1));
   }
 

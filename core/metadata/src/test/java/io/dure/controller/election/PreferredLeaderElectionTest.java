@@ -46,13 +46,13 @@ class PreferredLeaderElectionTest {
     cluster.fences.clear();
 
     cluster.advanceTime(3_000, 1, 2, 3);
-    assertThat(cluster.fenceSentTo(2, id).filter(epoch -> epoch > 1)).isEmpty();
+    assertThat(cluster.fenceSentTo(3, id).filter(epoch -> epoch > 1)).isEmpty();
 
     cluster.reportInSync("t", 1, 1, 2, 3);
     cluster.advanceTime(1_000, 1, 2, 3);
-    assertThat(cluster.fenceSentTo(2, id).filter(epoch -> epoch > 1)).isEmpty();
+    assertThat(cluster.fenceSentTo(3, id).filter(epoch -> epoch > 1)).isEmpty();
     cluster.advanceTime(2_000, 1, 2, 3);
-    assertThat(cluster.fenceSentTo(2, id)).contains(2);
+    assertThat(cluster.fenceSentTo(3, id)).contains(2);
     respondFromAll(2, 20, 20, 20);
 
     assertThat(leader()).contains(node(2));

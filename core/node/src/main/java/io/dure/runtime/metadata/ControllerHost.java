@@ -266,7 +266,7 @@ public final class ControllerHost {
     return new PeerMessage.Fence(
         effect.controllerEpoch(),
         effect.fences().stream()
-            .map(each -> new PeerMessage.FenceOf(each.partition(), each.epoch()))
+            .map(each -> new PeerMessage.FenceOf(each.partition(), each.epoch(), each.isPlanned()))
             .toList());
   }
 

@@ -18,10 +18,12 @@ import java.util.Map;
 final class FenceHandler {
   private final LoopContext context;
   private final AssignedReplicas assigned;
+  private final UnsequencedWrites unsequenced;
   private final Map<FenceRequest, List<PeerMessage.FencedAt>> responses = new LinkedHashMap<>();
   private int newestController = -1;
 
-  FenceHandler(LoopContext context, AssignedReplicas assigned) {
+  FenceHandler(LoopContext context, AssignedReplicas assigned, UnsequencedWrites unsequenced) {
+    this.unsequenced = unsequenced;
     this.context = context;
     this.assigned = assigned;
   }
@@ -40,7 +42,7 @@ final class FenceHandler {
     for (PeerMessage.FenceOf each : partitions) {
       ReplicaHost host = assigned.open().get(each.partition());
       if (host != null) {
-        new ReplicaInbox(host).onFence(request, each.epoch());
+        fence(host, request, each);
       } else if (assigned.failed().contains(each.partition())) {
         reject(request, each);
       } else {
@@ -49,6 +51,15 @@ final class FenceHandler {
             .whenOpen(each.partition(), () -> onFence(from, controllerEpoch, List.of(each)));
       }
     }
+  }
+
+  private void fence(ReplicaHost host, FenceRequest request, PeerMessage.FenceOf fence) {
+    var inbox = new ReplicaInbox(host);
+    if (inbox.beginsPlannedElection(fence) && host.partition().leads()) {
+      inbox.runFirstWrites();
+      unsequenced.onHandover(host);
+    }
+    inbox.onFence(request, fence);
   }
 
   /**

@@ -13,6 +13,7 @@ import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.MetadataView;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.PartitionMetrics;
+import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.append.ProducerAdmission;
 import io.dure.runtime.partition.append.ProducerMemory;
 import io.dure.runtime.partition.read.EpochChecks;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The replicas of one event loop and their shared services. Dispatches images, peer messages and
@@ -41,6 +43,7 @@ public final class LoopReplicas {
   private final CoordinatorListeners listeners;
   private final EpochChecks epochs;
   private final AssignedReplicas assigned;
+  private final UnsequencedWrites unsequenced;
   private final FenceHandler fences;
   private final ReplicaTicker ticker;
   private final Compactor compactor;
@@ -56,6 +59,7 @@ public final class LoopReplicas {
    *
    * @param loops the number of loops among which the node's partitions are divided
    * @param owned tests whether this loop owns a partition
+   * @param partitions the partitions of all loops, once they exist
    */
   public LoopReplicas(
       LoopContext context,
@@ -64,7 +68,8 @@ public final class LoopReplicas {
       MetadataView metadata,
       CoordinatorListeners listeners,
       ReplicaSettings replicaSettings,
-      BrokerRequests brokerRequests) {
+      BrokerRequests brokerRequests,
+      Supplier<Partitions> partitions) {
     this.context = context;
     this.listeners = listeners;
     this.services =
@@ -87,7 +92,9 @@ public final class LoopReplicas {
     this.producerAdmission = new ProducerAdmission(producerMemory, () -> hosts().size());
     this.assigned = new AssignedReplicas(services, owned, new Callbacks(), ticker, producerMemory);
     this.loads = new LoadReporter(services, assigned::open, context.settings().loadRoundMs());
-    this.fences = new FenceHandler(context, assigned);
+    this.unsequenced =
+        new UnsequencedWrites(services, brokerRequests, assigned, producerAdmission, partitions);
+    this.fences = new FenceHandler(context, assigned, unsequenced);
   }
 
   public void start() {
@@ -120,6 +127,10 @@ public final class LoopReplicas {
 
   ReplicaServices services() {
     return services;
+  }
+
+  UnsequencedWrites unsequenced() {
+    return unsequenced;
   }
 
   Compactor compactor() {
@@ -173,6 +184,7 @@ public final class LoopReplicas {
     }
     fences.sendResponses();
     assigned.onImage(newer, incarnation.get());
+    unsequenced.onImage();
   }
 
   public void onReplication(NodeId from, PeerMessage.Replication message) {
@@ -218,6 +230,7 @@ public final class LoopReplicas {
     scrubber.onTick(nowMs);
     assigned.onTick(nowMs);
     failed().onTick(assigned.image(), nowMs);
+    unsequenced.onTick(nowMs);
     loads.onTick(nowMs);
     producerMemory.onTick(nowMs);
     context.loop().schedule(ReplicaServices.TICK_MS, this::tick);

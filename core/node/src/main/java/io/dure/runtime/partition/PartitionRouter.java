@@ -33,6 +33,7 @@ import io.dure.runtime.partition.api.Partitions.Watch;
 import io.dure.runtime.partition.api.RemoteLogs;
 import io.dure.runtime.partition.append.PartitionAppends;
 import io.dure.runtime.partition.append.TransactionalAppends;
+import io.dure.runtime.partition.forward.UnsequencedWrite;
 import io.dure.runtime.partition.read.HostedBackupLog;
 import io.dure.runtime.partition.read.HostedLeaderLog;
 import io.dure.runtime.partition.read.OffsetLookup;
@@ -50,6 +51,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -183,6 +185,29 @@ public final class PartitionRouter implements Partitions {
                         new PartitionAppends(host, loop.producerAdmission())
                             .append(batches, leaderEpoch, guard, deadlineMs, caller, done)),
         () -> Loop.reply(caller, done, rejectedAbsent(partition)));
+  }
+
+  @Override
+  public void appendUnsequenced(
+      PartitionId partition,
+      UnsequencedBatch batch,
+      Executor caller,
+      Consumer<AppendOutcome> done) {
+    LoopReplicas owner = ownerOf(partition);
+    var write = new UnsequencedWrite(partition, batch, caller, done);
+    owner.loop().run(() -> owner.unsequenced().submit(write));
+  }
+
+  /** Runs {@code then}, on any loop, when the batches that this node forwards have outcomes. */
+  public void afterForwarded(Runnable then) {
+    var left = new AtomicInteger(replicasByLoop.size());
+    Runnable countDown =
+        () -> {
+          if (left.decrementAndGet() == 0) {
+            then.run();
+          }
+        };
+    replicasByLoop.forEach(it -> it.loop().run(() -> it.unsequenced().afterForwarded(countDown)));
   }
 
   private AppendOutcome.Rejected rejectedAbsent(PartitionId partition) {

@@ -25,6 +25,18 @@ public record ReplicaRequestHandlers(
     handlers.register(
         PeerRequest.AdoptedEpochs.class,
         (request, respond) -> respond.accept(Optional.of(EpochChecks.respond(request, states))));
+    handlers.register(
+        PeerRequest.ForwardBatches.class,
+        (request, respond) ->
+            onOwner.accept(
+                request.partition(),
+                it -> it.unsequenced().onForwarded(request, r -> respond.accept(Optional.of(r)))));
+    handlers.register(
+        PeerRequest.AwaitForwarded.class,
+        (request, respond) ->
+            onOwner.accept(
+                request.partition(),
+                it -> it.unsequenced().onAwait(request, r -> respond.accept(Optional.of(r)))));
     register(
         PeerRequest.Repair.class,
         PeerRequest.Repair::partition,

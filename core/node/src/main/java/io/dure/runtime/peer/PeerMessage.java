@@ -92,7 +92,10 @@ public sealed interface PeerMessage {
     }
   }
 
-  record FenceOf(PartitionId partition, int epoch) {}
+  /**
+   * @param isPlanned whether the election replaces a working leader, which first commits its log
+   */
+  record FenceOf(PartitionId partition, int epoch, @Tag(0) boolean isPlanned) {}
 
   /**
    * Broker to controller: the listed fences are durable on this broker.

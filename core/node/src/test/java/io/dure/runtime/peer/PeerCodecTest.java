@@ -147,7 +147,8 @@ class PeerCodecTest {
         yield new PeerMessage.Snapshot(epoch(), offset(), epoch(), total, position, piece);
       }
       case 10 ->
-          new PeerMessage.Fence(epoch(), list(() -> new PeerMessage.FenceOf(partition(), epoch())));
+          new PeerMessage.Fence(
+              epoch(), list(() -> new PeerMessage.FenceOf(partition(), epoch(), epoch() % 2 == 0)));
       case 11 ->
           new PeerMessage.Fenced(
               epoch(),

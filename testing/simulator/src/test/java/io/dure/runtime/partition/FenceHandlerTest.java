@@ -39,7 +39,8 @@ class FenceHandlerTest {
   private void fence(NodeId to, int controllerEpoch, PartitionId partition, int epoch) {
     NodeId from = cluster.voters().stream().filter(id -> !id.equals(to)).findFirst().orElseThrow();
     var fence =
-        new PeerMessage.Fence(controllerEpoch, List.of(new PeerMessage.FenceOf(partition, epoch)));
+        new PeerMessage.Fence(
+            controllerEpoch, List.of(new PeerMessage.FenceOf(partition, epoch, false)));
     SimNode node = cluster.sim(to);
     node.loop().execute(() -> node.node().onPeerMessage(from, fence));
     cluster.runForMs(50);

@@ -92,7 +92,9 @@ class ReplicaWorkTest {
             && responses.add(message));
 
     new ReplicaInbox(host)
-        .onFence(new FenceRequest(requester, controllerEpoch), host.replica().epoch() + 1);
+        .onFence(
+            new FenceRequest(requester, controllerEpoch),
+            new PeerMessage.FenceOf(host.id(), host.replica().epoch() + 1, false));
     new ReplicaUpkeep(host).onTick(cluster.scheduler().nowMs() + IDLE_MS);
     cluster.runForMs(100);
 

@@ -34,10 +34,6 @@ class ResumedLogTest extends TierScenario {
     super(5);
   }
 
-  private int epoch() {
-    return site.image().partition(id()).orElseThrow().epoch();
-  }
-
   private void electUncleanly(NodeId node) {
     site.await(
         "an unclean election",

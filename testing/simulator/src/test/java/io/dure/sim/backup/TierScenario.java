@@ -61,12 +61,19 @@ abstract class TierScenario {
     site.produce("t", records);
   }
 
+  int epoch() {
+    return site.image().partition(id()).orElseThrow().epoch();
+  }
+
   /** Leaves only the last record on the disks. */
   void offload(long localStart) {
-    site.point();
-    site.await(
-        "the local start " + localStart,
-        () -> localStart(site.admin.awaitLeader(id())) == localStart);
+    while (localStart(site.admin.awaitLeader(id())) != localStart) {
+      int before = epoch(); // a new leader waits for the next restore point
+      site.point();
+      site.await(
+          "the local start " + localStart,
+          () -> localStart(site.admin.awaitLeader(id())) == localStart || epoch() != before);
+    }
     site.cluster.runForMs(50);
   }
 

@@ -24,6 +24,11 @@ class BalanceSimulationTest {
   }
 
   @Test
+  void plannedMovesAreInvisibleInTheRecords() {
+    assertThatCode(() -> MoveSimulation.run(0, Trace.DISCARD)).doesNotThrowAnyException();
+  }
+
+  @Test
   @Tag("soak")
   void dayOfEvenLoadWithBurstsCopiesNothingAndReversesNoExchange() {
     assertThatCode(() -> new TrafficSimulation(1, Trace.DISCARD).runWithBursts(96, false))

@@ -47,6 +47,10 @@ final class FastCluster {
   private final Map<NodeId, String> racks = new HashMap<>();
 
   FastCluster(long seed) {
+    this(seed, 1);
+  }
+
+  FastCluster(long seed, int loops) {
     BalanceSettings balance =
         Modified.of(BalanceSettings.of(3_000, 4, 100))
             .with(
@@ -64,7 +68,7 @@ final class FastCluster {
             .with(ControllerSettings::changeBatchDelayMs, 275)
             .get();
     nodes =
-        new SimCluster(seed, 3, 1)
+        new SimCluster(seed, 3, loops)
             .withTimeouts(
                 new SimNode.Timeouts(QuorumSettings.DEFAULT, ReplicaSettings.DEFAULT, controller))
             .withSettings(_ ->

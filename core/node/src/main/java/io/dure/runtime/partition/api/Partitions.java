@@ -58,6 +58,23 @@ public interface Partitions {
   }
 
   /**
+   * A client's batch without a producer ID, whose retry a leader could not recognize.
+   *
+   * @param connection identifies the client's connection
+   * @param isAcknowledged false if the client receives no response, and therefore no error
+   * @param deadlineMs the monotonic time at which the append times out
+   */
+  record UnsequencedBatch(
+      ByteBuffer bytes, long connection, boolean isAcknowledged, long deadlineMs) {}
+
+  /**
+   * Like {@link #append}, but a planned change of leader neither rejects the batch nor changes its
+   * place among those of its producer. A former leader forwards it.
+   */
+  void appendUnsequenced(
+      PartitionId partition, UnsequencedBatch batch, Executor caller, Consumer<AppendOutcome> done);
+
+  /**
    * Determines whether a transaction is already open on the partition or must first be verified by
    * the transaction coordinator (KIP-890). Must be called before a transactional batch is appended.
    */

@@ -58,7 +58,10 @@ public final class PartitionAppends {
     this.groupCommitLog = host.groupCommitLog();
   }
 
-  /** Appends a producer's batches; see {@code Partitions#append} for the parameters. */
+  /**
+   * Appends a producer's batches; see {@code Partitions#append} for the parameters. Must be called
+   * through {@code ReplicaInbox#submitWrite}.
+   */
   public void append(
       ByteBuffer batches,
       int leaderEpoch,
@@ -66,11 +69,6 @@ public final class PartitionAppends {
       long deadlineMs,
       Executor caller,
       Consumer<AppendOutcome> done) {
-    if (host.isStepping()) {
-      // Called from a response callback. The effects of the current event must run first.
-      services.loop().execute(() -> append(batches, leaderEpoch, guard, deadlineMs, caller, done));
-      return;
-    }
     int sizeBytes = batches.remaining();
     Optional<AppendOutcome.Rejected> rejection = rejection(sizeBytes, leaderEpoch);
     if (rejection.isEmpty()) {

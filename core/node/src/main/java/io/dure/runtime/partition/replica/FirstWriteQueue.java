@@ -101,8 +101,11 @@ final class FirstWriteQueue<R> {
     }
   }
 
-  /** The replica stays in the queue meanwhile, because a response callback may submit a write. */
-  private void runWrites(R replica) {
+  /**
+   * Runs the waiting writes of a replica now. It stays in the queue meanwhile, because a response
+   * callback may submit a write.
+   */
+  void runWrites(R replica) {
     ArrayDeque<QueuedWrite> writes = waiting.getOrDefault(replica, new ArrayDeque<>(0));
     for (QueuedWrite next = writes.poll(); next != null; next = writes.poll()) {
       budget.release(next.sizeBytes());

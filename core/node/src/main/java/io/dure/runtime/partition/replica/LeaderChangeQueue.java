@@ -1,48 +1,52 @@
 package io.dure.runtime.partition.replica;
 
-import io.dure.memory.MemoryBudget;
 import java.util.ArrayDeque;
+import java.util.function.BooleanSupplier;
 
 /**
- * Queues the writes that arrive at a replica during an election, from the fencing of an epoch until
- * the new leader is known. This takes a few milliseconds for a planned election, whereas a client
- * that receives NOT_LEADER_OR_FOLLOWER without the new leader would back off for 100 ms. Accessed
- * only from the partition's event loop.
+ * Queues the writes that arrive at a replica during an election, from the first fence until the new
+ * leader is known. This usually takes a few milliseconds, whereas a client that receives
+ * NOT_LEADER_OR_FOLLOWER without the new leader would back off for 100 ms. The queued batches are
+ * part of their requests' memory, which limits them. Accessed only from the partition's event loop.
  */
 public final class LeaderChangeQueue {
-  /**
-   * The maximum time for which writes are queued. A longer election is having trouble finding a
-   * leader.
-   */
+  /** How long writes are queued after a failure. A longer election lacks replicas. */
   static final long MAX_WAIT_MS = 500;
+
+  /** How long writes are queued in a planned election, which includes the leader's drain. */
+  static final long MAX_PLANNED_WAIT_MS = LeaderDrain.MAX_WAIT_MS + 2_000;
 
   private static final long NONE = Long.MIN_VALUE;
 
-  private record QueuedWrite(int sizeBytes, Runnable write) {}
-
-  private final MemoryBudget budget;
-  private final ArrayDeque<QueuedWrite> queued = new ArrayDeque<>(0);
-  private long sinceMs = NONE;
+  private final BooleanSupplier isStepping;
+  private final ArrayDeque<Runnable> queued = new ArrayDeque<>(0);
+  private long deadlineMs = NONE;
   private boolean deposed;
+  private boolean isRunningQueued;
 
-  LeaderChangeQueue(MemoryBudget budget) {
-    this.budget = budget;
+  /**
+   * @param isStepping whether the effects of an event are running. A write that one of their
+   *     responses causes must wait for the others.
+   */
+  LeaderChangeQueue(BooleanSupplier isStepping) {
+    this.isStepping = isStepping;
   }
 
   /**
    * Starts queuing for an election. Another fence during the election does not extend the wait.
    *
+   * @param untilMs the monotonic time at which the wait times out
    * @param led whether this replica was the leader until now
    */
-  void begin(long nowMs, boolean led) {
+  void begin(long untilMs, boolean led) {
     if (!isInProgress()) {
-      sinceMs = nowMs;
+      deadlineMs = untilMs;
       deposed = led;
     }
   }
 
-  boolean isInProgress() {
-    return sinceMs != NONE;
+  public boolean isInProgress() {
+    return deadlineMs != NONE;
   }
 
   /**
@@ -59,29 +63,31 @@ public final class LeaderChangeQueue {
   }
 
   boolean hasTimedOut(long nowMs) {
-    return isInProgress() && nowMs - sinceMs >= MAX_WAIT_MS;
+    return isInProgress() && nowMs >= deadlineMs;
   }
 
-  /** Queues {@code write}. Returns false without queuing if the caller must run it now. */
-  boolean tryEnqueue(int sizeBytes, Runnable write) {
-    if (!isInProgress() || !budget.fitsOrIsEmpty(sizeBytes)) {
-      return false;
+  /** Runs a write as soon as possible, but after all earlier ones. */
+  public void submit(Runnable write) {
+    if (isIdle() && !isStepping.getAsBoolean()) {
+      write.run();
+    } else {
+      queued.add(write);
     }
-    budget.add(sizeBytes);
-    queued.add(new QueuedWrite(sizeBytes, write));
-    return true;
   }
 
   void end() {
-    sinceMs = NONE;
+    deadlineMs = NONE;
   }
 
   /** Runs the queued writes in arrival order, unless an election is in progress. */
-  void drain() {
-    while (!isInProgress() && !queued.isEmpty()) {
-      QueuedWrite next = queued.remove();
-      budget.release(next.sizeBytes());
-      next.write().run();
+  void runQueued() {
+    if (isRunningQueued) {
+      return; // each write ends with this call, and the stack must not grow with the queue
     }
+    isRunningQueued = true;
+    while (!isInProgress() && !queued.isEmpty()) {
+      queued.remove().run();
+    }
+    isRunningQueued = false;
   }
 }

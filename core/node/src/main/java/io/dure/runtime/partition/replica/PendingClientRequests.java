@@ -5,6 +5,7 @@ import io.dure.base.Latencies;
 import io.dure.memory.MemoryBudget;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.wire.WireError;
+import java.util.function.BooleanSupplier;
 
 /**
  * The client requests pending at one replica: appends waiting for their commit, fetches waiting for
@@ -32,12 +33,17 @@ public final class PendingClientRequests {
    *
    * @param budget limits the pending bytes across all partitions of the event loop
    * @param commits records the append-to-commit latency
+   * @param isStepping whether the effects of an event are running
    */
   PendingClientRequests(
-      PartitionView partition, MemoryBudget budget, Latencies commits, Clock clock) {
+      PartitionView partition,
+      MemoryBudget budget,
+      Latencies commits,
+      Clock clock,
+      BooleanSupplier isStepping) {
     this.partition = partition;
     this.appends = new PendingAppends(budget, commits, clock);
-    this.leaderChange = new LeaderChangeQueue(budget);
+    this.leaderChange = new LeaderChangeQueue(isStepping);
   }
 
   public PendingAppends appends() {
@@ -57,17 +63,6 @@ public final class PendingClientRequests {
     return appends.isEmpty() && commitWatchers.isEmpty() && leaderChange.isIdle();
   }
 
-  /**
-   * Runs a write immediately or, during an election, as soon as the leader is known.
-   *
-   * @param sizeBytes the memory that the write retains while queued
-   */
-  void afterLeaderChange(int sizeBytes, Runnable write) {
-    if (!leaderChange.tryEnqueue(sizeBytes, write)) {
-      write.run();
-    }
-  }
-
   /** Fails appends that have timed out, and all appends while too few replicas are reachable. */
   void expire(long nowMs) {
     if (appends.isEmpty()) {
@@ -85,11 +80,11 @@ public final class PendingClientRequests {
     }
   }
 
-  /** Stops queuing writes if the election takes too long. */
-  void endLongLeaderChange(long nowMs) {
-    if (leaderChange.hasTimedOut(nowMs)) {
+  /** Stops queuing writes if the election takes too long, or has no controller. */
+  void endLongLeaderChange(long nowMs, boolean isMinority) {
+    if (leaderChange.hasTimedOut(nowMs) || isMinority) {
       endLeaderChange();
-      leaderChange.drain();
+      leaderChange.runQueued();
     }
   }
 
@@ -135,7 +130,7 @@ public final class PendingClientRequests {
    * wakes fetches.
    */
   void close() {
-    leaderChange.drain();
+    leaderChange.runQueued();
     commitWatchers.wakeAll();
   }
 

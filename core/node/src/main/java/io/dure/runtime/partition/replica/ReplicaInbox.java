@@ -50,8 +50,7 @@ public final class ReplicaInbox {
     Creates creates = files.needsCreation() ? Creates.LEADER_FILES : Creates.NOTHING;
     host.services()
         .firstWrites()
-        .submit(
-            files, creates, sizeBytes, () -> host.clients().afterLeaderChange(sizeBytes, write));
+        .submit(files, creates, sizeBytes, () -> host.clients().leaderChange().submit(write));
   }
 
   /**
@@ -228,9 +227,29 @@ public final class ReplicaInbox {
     host.on(new ReplicaEvent.Registered(incarnation));
   }
 
-  public void onFence(FenceRequest request, int epoch) {
-    host.work().effects().onFenceRequest(request);
-    host.on(new ReplicaEvent.Fenced(epoch));
+  /** Returns whether the fence begins a planned election in which writes are queued. */
+  public boolean beginsPlannedElection(PeerMessage.FenceOf fence) {
+    return fence.isPlanned()
+        && fence.epoch() > host.replica().epoch()
+        && !host.partition().isInternal()
+        && !host.isClosed();
+  }
+
+  /** Runs the writes that only wait for the replica's files, so that they precede an election. */
+  public void runFirstWrites() {
+    host.services().firstWrites().runWrites(files);
+  }
+
+  public void onFence(FenceRequest request, PeerMessage.FenceOf fence) {
+    ReplicaWork work = host.work();
+    work.effects().onFenceRequest(request);
+    if (beginsPlannedElection(fence)) {
+      work.beginPlannedElection(fence.epoch());
+    }
+    host.on(
+        work.tryDeferFence(fence.epoch(), fence.isPlanned())
+            ? new ReplicaEvent.Tick(host.services().context().clock().nowMs())
+            : new ReplicaEvent.Fenced(fence.epoch()));
   }
 
   public void onPeerConnected(NodeId peer) {

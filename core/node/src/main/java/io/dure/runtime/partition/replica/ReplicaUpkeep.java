@@ -11,7 +11,9 @@ public record ReplicaUpkeep(ReplicaHost host) {
   /** Returns true if the replica must be ticked at the full rate. */
   public boolean isBusy(long nowMs) {
     return host.activity().hadRecentEvent(nowMs)
-        || (host.hasWork() && !host.clients().appends().isEmpty())
+        || (host.hasWork()
+            && (!host.clients().appends().isEmpty()
+                || host.clients().leaderChange().isInProgress()))
         || host.start().isWaiting()
         || !host.replica().idle();
   }
@@ -49,7 +51,7 @@ public record ReplicaUpkeep(ReplicaHost host) {
     if (host.isClosed()) {
       return;
     }
-    host.clients().endLongLeaderChange(nowMs);
+    host.clients().endLongLeaderChange(nowMs, host.services().metadata().isMinority());
     boolean busy = isBusy(nowMs);
     host.step(new ReplicaEvent.Tick(nowMs));
     if (!busy && host.groupCommitLog().isIdle()) {

@@ -5,6 +5,7 @@ import io.dure.replication.Replica;
 import io.dure.replication.ReplicaEffect;
 import io.dure.replication.ReplicaEvent;
 import java.util.ArrayDeque;
+import java.util.Optional;
 
 /**
  * The state that a replica needs only while it is active: its queue of events, and its pending
@@ -19,6 +20,7 @@ final class ReplicaWork {
   private final PendingMarkers markers = new PendingMarkers();
   private final ReplicaEffects effects;
   private final StuckLeader stuckLeader;
+  private Optional<LeaderDrain> drain = Optional.empty();
   private boolean stepping;
 
   ReplicaWork(ReplicaParts parts, ReplicaEffects.Host host) {
@@ -29,7 +31,8 @@ final class ReplicaWork {
             parts.partition(),
             services.waitingBytes(),
             services.metrics().commits(),
-            services.context().clock());
+            services.context().clock(),
+            this::isStepping);
     this.effects = new ReplicaEffects(parts, clients, markers, events::addFirst, host);
     this.stuckLeader =
         new StuckLeader(parts.replica(), parts.partition(), parts.groupCommitLog().log(), services);
@@ -69,19 +72,56 @@ final class ReplicaWork {
       if (next instanceof ReplicaEvent.Fenced(int epoch)
           && epoch > replica.epoch()
           && !partition.isInternal()) {
-        clients.leaderChange().begin(clock.nowMs(), partition.leads());
+        clients
+            .leaderChange()
+            .begin(clock.nowMs() + LeaderChangeQueue.MAX_WAIT_MS, partition.leads());
       }
       for (ReplicaEffect effect : replica.step(next)) {
         effects.run(effect);
       }
       parts.assurance().onStep(replica, clock);
-      if (replica.leader().isPresent()) {
+      if (drain.isPresent()) {
+        fenceIfDrained(drain.get());
+      } else if (replica.leader().isPresent()) {
         clients.endLeaderChange();
       }
     }
     stepping = false;
     effects.tickIfPaced();
-    clients.leaderChange().drain();
+    clients.leaderChange().runQueued();
+  }
+
+  /**
+   * Starts queuing writes for a planned election, and lets a leader commit its log first. Must be
+   * followed by the election's fence.
+   */
+  void beginPlannedElection(int epoch) {
+    long nowMs = parts.services().context().clock().nowMs();
+    boolean leads = parts.partition().leads();
+    clients.leaderChange().begin(nowMs + LeaderChangeQueue.MAX_PLANNED_WAIT_MS, leads);
+    if (leads && drain.isEmpty()) {
+      drain = Optional.of(new LeaderDrain(epoch, parts.replica().history().end(), nowMs));
+    }
+  }
+
+  /**
+   * Returns whether the response to a fence follows at the end of a drain. That includes the probe
+   * of a new controller, which would otherwise never learn that this replica has been fenced. Only
+   * the fence of an unplanned election ends the drain.
+   */
+  boolean tryDeferFence(int epoch, boolean isPlanned) {
+    drain =
+        drain
+            .filter(_ -> isPlanned || epoch <= parts.replica().epoch())
+            .map(it -> it.withEpochAtLeast(epoch));
+    return drain.isPresent();
+  }
+
+  private void fenceIfDrained(LeaderDrain running) {
+    if (running.isOver(parts.partition(), parts.services().context().clock().nowMs())) {
+      drain = Optional.empty();
+      events.addFirst(new ReplicaEvent.Fenced(running.epoch()));
+    }
   }
 
   /** Abandons the step in progress and the queued events, after a failure. */
@@ -96,6 +136,7 @@ final class ReplicaWork {
     return !stepping
         && parts.replica().state().equals(parts.replica().durable())
         && events.isEmpty()
+        && drain.isEmpty()
         && clients.isEmpty()
         && markers.isEmpty()
         && !stuckLeader.isStalled();

@@ -36,7 +36,8 @@ class PendingClientRequestsTest {
           },
           new MemoryBudget(1_000),
           new Latencies(),
-          new StoppedClock());
+          new StoppedClock(),
+          () -> false);
 
   private static final class StoppedClock implements Clock {
     @Override
@@ -60,7 +61,7 @@ class PendingClientRequestsTest {
   }
 
   private void deposed() {
-    clients.leaderChange().begin(0, leads);
+    clients.leaderChange().begin(LeaderChangeQueue.MAX_WAIT_MS, leads);
     leads = false;
     clients.resigned();
   }
@@ -132,10 +133,10 @@ class PendingClientRequestsTest {
   void pendingAppendsFailWhenElectionTimesOut() {
     waitUntilCommitted(5);
     deposed();
-    clients.endLongLeaderChange(LeaderChangeQueue.MAX_WAIT_MS - 1);
+    clients.endLongLeaderChange(LeaderChangeQueue.MAX_WAIT_MS - 1, false);
     assertThat(responses).isEmpty();
 
-    clients.endLongLeaderChange(LeaderChangeQueue.MAX_WAIT_MS);
+    clients.endLongLeaderChange(LeaderChangeQueue.MAX_WAIT_MS, false);
 
     assertThat(responses).hasSize(1);
   }

@@ -6,7 +6,6 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
-import io.dure.memory.MemoryBudget;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
@@ -17,6 +16,7 @@ import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -153,24 +153,51 @@ class LeaderChangeQueueTest {
   }
 
   @Test
-  void queuedWritesAreBoundedAndRetriedInOrder() {
-    var waitingForLeader = new LeaderChangeQueue(new MemoryBudget(100));
-    List<String> retried = new ArrayList<>();
-    assertThat(waitingForLeader.tryEnqueue(10, () -> retried.add("too early"))).isFalse();
+  void writesOfAnElectionRunInOrderAfterIt() {
+    var queue = new LeaderChangeQueue(() -> false);
+    List<String> written = new ArrayList<>();
 
-    waitingForLeader.begin(1_000, true);
-    assertThat(waitingForLeader.tryEnqueue(60, () -> retried.add("first"))).isTrue();
-    waitingForLeader.begin(1_300, false);
-    assertThat(waitingForLeader.tryEnqueue(40, () -> retried.add("second"))).isTrue();
-    assertThat(waitingForLeader.tryEnqueue(1, () -> retried.add("one too much"))).isFalse();
-    waitingForLeader.drain();
-    assertThat(retried).isEmpty();
+    queue.begin(1_500, true);
+    queue.submit(() -> written.add("first"));
+    queue.begin(1_800, false);
+    queue.submit(() -> written.add("second"));
+    queue.runQueued();
+    assertThat(written).isEmpty();
 
-    assertThat(waitingForLeader.hasTimedOut(1_499)).isFalse();
-    assertThat(waitingForLeader.hasTimedOut(1_500)).isTrue();
-    waitingForLeader.end();
-    waitingForLeader.drain();
-    assertThat(retried).containsExactly("first", "second");
-    assertThat(waitingForLeader.tryEnqueue(1, () -> retried.add("too late"))).isFalse();
+    assertThat(queue.hasTimedOut(1_499)).isFalse();
+    assertThat(queue.hasTimedOut(1_500)).isTrue();
+    queue.end();
+    queue.runQueued();
+    queue.submit(() -> written.add("third"));
+    assertThat(written).containsExactly("first", "second", "third");
+  }
+
+  /** A response that is sent during a step can start the next request of its connection. */
+  @Test
+  void writeThatArrivesDuringAStepIsNotOvertaken() {
+    var isStepping = new AtomicBoolean(true);
+    var queue = new LeaderChangeQueue(isStepping::get);
+    List<String> written = new ArrayList<>();
+
+    queue.submit(() -> written.add("first"));
+    isStepping.set(false);
+    queue.submit(() -> written.add("second"));
+    queue.runQueued();
+
+    assertThat(written).containsExactly("first", "second");
+  }
+
+  @Test
+  void longQueueDoesNotExhaustTheStack() {
+    var queue = new LeaderChangeQueue(() -> false);
+    queue.begin(1_000, true);
+    for (int i = 0; i < 100_000; i++) {
+      queue.submit(queue::runQueued);
+    }
+
+    queue.end();
+    queue.runQueued();
+
+    assertThat(queue.isIdle()).isTrue();
   }
 }
