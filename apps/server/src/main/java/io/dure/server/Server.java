@@ -217,6 +217,8 @@ final class Server {
     log.info("shutting down broker {}", identity.node().value());
     new Shutdown(
             () -> node,
+            threads.sockets(),
+            clock,
             fatalErrors,
             List.of(
                 watchdog::close,

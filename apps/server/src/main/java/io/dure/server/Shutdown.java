@@ -1,24 +1,39 @@
 package io.dure.server;
 
+import io.dure.base.Clock;
+import io.dure.metadata.BrokerImage;
+import io.dure.net.SocketLoop;
 import io.dure.runtime.Node;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Controlled shutdown on SIGTERM and SIGINT. Leadership is first transferred to other brokers, so
- * that clients do not have to wait for failure detection. Then all components are closed in order.
+ * that clients do not have to wait for failure detection. Producers without idempotence then get
+ * time to leave. Finally, all components are closed in order.
  */
 final class Shutdown {
   private static final Logger log = LoggerFactory.getLogger(Shutdown.class);
   private static final long CLOSE_TIMEOUT_MS = 8_000;
   private static final long HAND_OVER_TIMEOUT_MS = 5_000;
 
+  /** kafka-go never notices a closed connection, but refreshes its metadata every 6 s. */
+  private static final long FAREWELL_MS = 6_500;
+
+  /** Without other brokers, the clients only receive their outstanding responses. */
+  private static final long LAST_FAREWELL_MS = 1_500;
+
+  private static final long FORWARD_TIMEOUT_MS = 2_000;
+
   private final Supplier<Optional<Node>> node;
+  private final List<SocketLoop> sockets;
+  private final Clock clock;
   private final FatalErrors fatalErrors;
   private final List<Runnable> closeActions;
 
@@ -26,8 +41,15 @@ final class Shutdown {
    * @param node empty while the broker is starting
    * @param closeActions the actions to run, in order, if the node was closed in time
    */
-  Shutdown(Supplier<Optional<Node>> node, FatalErrors fatalErrors, List<Runnable> closeActions) {
+  Shutdown(
+      Supplier<Optional<Node>> node,
+      List<SocketLoop> sockets,
+      Clock clock,
+      FatalErrors fatalErrors,
+      List<Runnable> closeActions) {
     this.node = node;
+    this.sockets = sockets;
+    this.clock = clock;
     this.fatalErrors = fatalErrors;
     this.closeActions = List.copyOf(closeActions);
   }
@@ -38,7 +60,7 @@ final class Shutdown {
    * @param failure the reason why the broker stops by itself
    */
   void run(Optional<String> failure) {
-    handOver();
+    node.get().filter(here -> here.withdrawal().reason().isEmpty()).ifPresent(this::handOver);
     fatalErrors.ignore();
     boolean clean = close();
     if (clean) {
@@ -50,26 +72,29 @@ final class Shutdown {
     LogSetup.halt(clean ? 0 : 1);
   }
 
-  private void handOver() {
-    var done = new CountDownLatch(1);
-    node.get()
-        .filter(here -> here.withdrawal().reason().isEmpty())
-        .ifPresentOrElse(
-            here -> here.handOver(HAND_OVER_TIMEOUT_MS, done::countDown), done::countDown);
-    try {
-      if (!done.await(HAND_OVER_TIMEOUT_MS + 1_000, TimeUnit.MILLISECONDS)) {
-        log.warn("timed out transferring partition leadership to other brokers");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  private void handOver(Node here) {
+    if (!await(HAND_OVER_TIMEOUT_MS + 1_000, done -> here.handOver(HAND_OVER_TIMEOUT_MS, done))) {
+      log.warn("timed out transferring partition leadership to other brokers");
+    }
+    boolean hasOthers = here.image().brokers().stream().filter(BrokerImage::live).count() > 1;
+    long farewellMs = hasOthers ? FAREWELL_MS : LAST_FAREWELL_MS;
+    if (!await(
+        farewellMs + FORWARD_TIMEOUT_MS,
+        done -> Farewell.start(sockets, clock, farewellMs, () -> here.afterForwarded(done)))) {
+      log.warn("timed out forwarding batches to the new leaders");
     }
   }
 
   private boolean close() {
-    var closed = new CountDownLatch(1);
-    node.get().ifPresentOrElse(here -> here.close(closed::countDown), closed::countDown);
+    return node.get().map(here -> await(CLOSE_TIMEOUT_MS, here::close)).orElse(true);
+  }
+
+  /** Starts a step, and returns whether it has run its callback in time. */
+  private static boolean await(long timeoutMs, Consumer<Runnable> step) {
+    var done = new CountDownLatch(1);
+    step.accept(done::countDown);
     try {
-      return closed.await(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+      return done.await(timeoutMs, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

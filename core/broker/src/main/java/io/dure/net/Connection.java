@@ -36,6 +36,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
   private final SendQueue unsent;
   private final ResponseAccount responses;
   private final RequestPipeline requests;
+  private final Departure departure;
   private final RemoteEnd remoteEnd;
   private final ClientAdmission admission;
 
@@ -117,9 +118,16 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
     this.frames =
         new InboundFrames(this.transport, sockets, this, ClientAdmission.firstLimits(accepted));
     this.admission = new ClientAdmission(accepted, remote.getAddress(), frames, () -> close(""));
+    this.departure = new Departure(accepted.socket());
     this.requests =
         new RequestPipeline(
-            remote, accepted.arrivedAt(), sockets, inbound, unsent, this::afterResponses);
+            remote,
+            accepted.arrivedAt(),
+            sockets,
+            inbound,
+            unsent,
+            departure,
+            this::afterResponses);
     sockets.traffic().connected(1);
   }
 
@@ -281,6 +289,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
         remoteEnd.onJoin(correlationId, token);
       }
       case RequestFrame _ when !admission.tryAdmit(frame, sink) -> {}
+      case RequestFrame _ when departure.discards(request) -> frames.free(frame);
       case RequestFrame.Decoded decoded when !acquireMemoryFor(decoded) -> frames.hold(frame);
       case RequestFrame.Decoded decoded -> {
         admission.countAsRequest(frame);
@@ -439,6 +448,12 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
     if (!frames.isHolding()) {
       login.ifPresent(ConnectionLogin::check);
     }
+  }
+
+  @Override
+  public boolean dismiss() throws IOException {
+    departure.advance(requests.owesResponse() || !unsent.isEmpty(), idleMs(), inbound.nowMs());
+    return departure.isPending(inbound.nowMs());
   }
 
   /** Closes the connection; an empty reason is not logged. */

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 
 /**
@@ -25,6 +26,7 @@ final class ConnectionEvents implements ConnectionSignals {
   private final LongUnaryOperator pause;
   private final Runnable leave;
   private final Runnable resume;
+  private final Consumer<Boolean> onUnsequencedWrite;
   private final SequencedMap<String, Runnable> atEnd = new LinkedHashMap<>();
   private Optional<Runnable> whenAwaited = Optional.empty();
   private boolean ended;
@@ -41,8 +43,14 @@ final class ConnectionEvents implements ConnectionSignals {
    * @param pause implements {@link #pause}
    * @param leave implements {@link #closeAfterResponses}
    * @param resume starts the requests that have waited for a backlog
+   * @param onUnsequencedWrite implements {@link #onUnsequencedWrite}
    */
-  ConnectionEvents(LongUnaryOperator pause, Runnable leave, Runnable resume) {
+  ConnectionEvents(
+      LongUnaryOperator pause,
+      Runnable leave,
+      Runnable resume,
+      Consumer<Boolean> onUnsequencedWrite) {
+    this.onUnsequencedWrite = onUnsequencedWrite;
     this.pause = pause;
     this.leave = leave;
     this.resume = resume;
@@ -95,6 +103,11 @@ final class ConnectionEvents implements ConnectionSignals {
   @Override
   public void closeAfterResponses() {
     leave.run();
+  }
+
+  @Override
+  public void onUnsequencedWrite(boolean isAcknowledged) {
+    onUnsequencedWrite.accept(isAcknowledged);
   }
 
   @Override

@@ -52,6 +52,7 @@ final class RequestPipeline {
       SocketLoop sockets,
       InboundConnections inbound,
       SendQueue responses,
+      Departure departure,
       Runnable afterResponses) {
     this.remote = remote;
     this.arrivedAt = arrivedAt;
@@ -61,7 +62,11 @@ final class RequestPipeline {
     this.afterResponses = afterResponses;
     this.pause = new ConnectionPause(sockets, inbound, afterResponses);
     this.connectionEvents =
-        new ConnectionEvents(pause::extend, () -> responses.closeWhenSent(""), afterResponses);
+        new ConnectionEvents(
+            pause::extend,
+            () -> responses.closeWhenSent(""),
+            afterResponses,
+            departure::onUnsequencedWrite);
   }
 
   SocketLoop sockets() {
@@ -75,6 +80,11 @@ final class RequestPipeline {
 
   boolean isEmpty() {
     return inFlight.isEmpty();
+  }
+
+  /** Returns whether a request in flight expects a response. */
+  boolean owesResponse() {
+    return inFlight.stream().anyMatch(ResponseSlot::expectsResponse);
   }
 
   /** Returns whether neither a request nor a handler needs a connection that is this idle. */
@@ -150,6 +160,9 @@ final class RequestPipeline {
       software = ClientSoftware.of(apiVersions).orElse(software);
     } else if (request.body() instanceof ProduceRequestData produce && software.isJava()) {
       partitions.add(slot, produce);
+    }
+    if (request.isUnacknowledged()) {
+      slot.expectNoResponse();
     }
     sink.dispatch(
         new Request(

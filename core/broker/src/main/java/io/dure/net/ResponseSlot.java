@@ -42,6 +42,7 @@ final class ResponseSlot implements Responder.Admin {
   private final long decodedBytes;
   private final long startNs;
   private Outcome outcome = PENDING;
+  private boolean expectsResponse = true;
 
   ResponseSlot(
       RequestPipeline pipeline,
@@ -76,6 +77,15 @@ final class ResponseSlot implements Responder.Admin {
   /** Returns the time at which the request started; see {@link io.dure.base.Clock#nowNs}. */
   long startNs() {
     return startNs;
+  }
+
+  /** Returns false for a produce request with acks=0. */
+  boolean expectsResponse() {
+    return expectsResponse;
+  }
+
+  void expectNoResponse() {
+    expectsResponse = false;
   }
 
   boolean isDone() {

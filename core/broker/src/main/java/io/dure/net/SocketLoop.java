@@ -43,6 +43,14 @@ public final class SocketLoop implements IoSource {
     /** Closes the socket if it is idle or makes no progress. Called about once a second. */
     void check();
 
+    /**
+     * Asks a client to leave, because the broker stops. Returns whether the broker should wait for
+     * it and call this again.
+     */
+    default boolean dismiss() throws IOException {
+      return false;
+    }
+
     /** Closes the socket; does nothing if it is closed. */
     void close(String reason);
   }
@@ -190,6 +198,21 @@ public final class SocketLoop implements IoSource {
       call(channel, channel::check);
     }
     loop.schedule(CHECK_INTERVAL_MS, this::check);
+  }
+
+  /** Calls {@link Channel#dismiss} for all sockets, and returns whether any needs more time. */
+  public boolean dismissClients() {
+    var pending = new ArrayList<Channel>();
+    for (Channel channel : new ArrayList<>(channels)) {
+      call(
+          channel,
+          () -> {
+            if (channel.dismiss()) {
+              pending.add(channel);
+            }
+          });
+    }
+    return !pending.isEmpty();
   }
 
   @Override

@@ -9,7 +9,7 @@ class ConnectionEventsTest {
   private static final int TEN_SECONDS = 10_000;
 
   private final ConnectionEvents connectionEvents =
-      new ConnectionEvents(_ -> 0, () -> {}, () -> {});
+      new ConnectionEvents(_ -> 0, () -> {}, () -> {}, _ -> {});
   private int early;
 
   /** Sends a fetch followed by another request, and returns whether the fetch completed early. */

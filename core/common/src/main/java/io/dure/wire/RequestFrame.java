@@ -5,6 +5,7 @@ import io.dure.text.ErrorText;
 import java.nio.ByteBuffer;
 import java.util.Set;
 import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -28,7 +29,12 @@ public sealed interface RequestFrame {
       String clientId,
       ApiMessage body,
       long heapBytes)
-      implements RequestFrame {}
+      implements RequestFrame {
+    /** Returns whether this is a produce request with acks=0, which gets no response. */
+    public boolean isUnacknowledged() {
+      return body instanceof ProduceRequestData produce && produce.acks() == 0;
+    }
+  }
 
   /**
    * An ApiVersions request with an unknown version. This is the only request that gets a response

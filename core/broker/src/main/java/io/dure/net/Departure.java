@@ -1,0 +1,100 @@
+package io.dure.net;
+
+import io.dure.wire.RequestFrame;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.StandardSocketOptions;
+import java.nio.channels.SocketChannel;
+
+/**
+ * Ends the connection of a producer without idempotence when the broker stops. If the broker simply
+ * closed it, the producer would repeat the batches whose responses it has missed, and would lose
+ * those that it has written with acks=0.
+ *
+ * <p>The broker closes only its own direction, between two requests if possible. Most clients then
+ * disconnect and refresh their metadata. Until they do, the broker processes the requests that need
+ * no response, and discards the others, which can therefore be repeated safely. Confined to the
+ * connection's event loop.
+ */
+final class Departure {
+  /** How long the broker waits for a pause between requests, and then for the client to close. */
+  private static final long PATIENCE_MS = 1_000;
+
+  /** A client that has just received a response may be about to send its next request. */
+  private static final long PAUSE_MS = 2;
+
+  private enum State {
+    /** The client has sent no batch without a producer ID. */
+    UNAFFECTED,
+    WRITING,
+    AWAITING_PAUSE,
+    /** The requests in flight are the last that get responses. */
+    FINISHING,
+    HALF_CLOSED
+  }
+
+  private final SocketChannel socket;
+  private State state = State.UNAFFECTED;
+  private long sinceMs;
+  private boolean hasUnacknowledgedWrites;
+
+  Departure(SocketChannel socket) {
+    this.socket = socket;
+  }
+
+  /** See {@link io.dure.wire.ConnectionSignals#onUnsequencedWrite}. */
+  void onUnsequencedWrite(boolean isAcknowledged) {
+    if (state == State.UNAFFECTED) {
+      state = State.WRITING;
+    }
+    if (!isAcknowledged && !hasUnacknowledgedWrites && socket.isOpen()) {
+      hasUnacknowledgedWrites = true;
+      // The connection then ends with a reset, even in a crash. After an ordinary close, the next
+      // write of a client that never reads would succeed, and its records would be lost.
+      try {
+        socket.setOption(StandardSocketOptions.SO_LINGER, 0);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  boolean discards(RequestFrame request) {
+    return (state == State.FINISHING || state == State.HALF_CLOSED)
+        && !(request instanceof RequestFrame.Decoded decoded && decoded.isUnacknowledged());
+  }
+
+  /**
+   * Takes the next step. Called repeatedly while the broker stops.
+   *
+   * @param owesResponse whether a response has yet to be completed or written
+   * @param idleMs the time since the last traffic
+   */
+  void advance(boolean owesResponse, long idleMs, long nowMs) throws IOException {
+    if (state == State.WRITING) {
+      enter(State.AWAITING_PAUSE, nowMs);
+    }
+    if (state == State.AWAITING_PAUSE
+        && ((!owesResponse && idleMs >= PAUSE_MS) || nowMs - sinceMs >= PATIENCE_MS)) {
+      enter(State.FINISHING, nowMs);
+    }
+    if (state == State.FINISHING && !owesResponse) {
+      socket.shutdownOutput();
+      enter(State.HALF_CLOSED, nowMs);
+    }
+  }
+
+  private void enter(State next, long nowMs) {
+    state = next;
+    sinceMs = nowMs;
+  }
+
+  /** Returns whether closing the connection now could lose or repeat records. */
+  boolean isPending(long nowMs) {
+    return switch (state) {
+      case UNAFFECTED -> false;
+      case WRITING, AWAITING_PAUSE, FINISHING -> true;
+      case HALF_CLOSED -> hasUnacknowledgedWrites || nowMs - sinceMs < PATIENCE_MS;
+    };
+  }
+}
