@@ -122,8 +122,7 @@ final class EnglishFindings {
           new FindingText(
               "{count} {count:partition is|partitions are} rejecting writes because too few"
                   + " replicas are online: {partitions}.",
-              "Start {brokers:broker|brokers} {brokers}. Committed records can still be"
-                  + " read.");
+              "Start {brokers:broker|brokers} {brokers}.");
       case ADDRESS_UNRESOLVED ->
           new FindingText(
               "Broker {broker} advertises {address}, but that host name cannot be resolved"

@@ -107,8 +107,7 @@ final class KoreanFindings {
                   + " broker recover --dry-run");
       case WRITES_REFUSED ->
           new FindingText(
-              "온라인 복제본이 부족해 파티션 {count}개가 쓰기를 거부합니다:" + " {partitions}.",
-              "{brokers}번 브로커를 시작하세요. 커밋된 레코드는 계속 읽을 수 있습니다.");
+              "온라인 복제본이 부족해 파티션 {count}개가 쓰기를 거부합니다:" + " {partitions}.", "{brokers}번 브로커를 시작하세요.");
       case ADDRESS_UNRESOLVED ->
           new FindingText(
               "브로커 {broker}의 공개 주소는 {address}이지만 이 컴퓨터에서 호스트 이름을" + " 확인할 수 없습니다.",

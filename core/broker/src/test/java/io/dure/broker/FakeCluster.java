@@ -86,6 +86,7 @@ public final class FakeCluster implements Cluster {
   /** Committed records that this node applies only when it waits for the latest metadata. */
   public final List<MetadataRecord> unapplied = new ArrayList<>();
 
+  public final Set<NodeId> withoutListener = new HashSet<>();
   public boolean current = true;
   public boolean caughtUp = true;
   public Map<NodeId, Long> unheard = Map.of();
@@ -290,7 +291,7 @@ public final class FakeCluster implements Cluster {
 
   @Override
   public Optional<Endpoint> addressOf(BrokerImage broker, Endpoint arrivedAt) {
-    return Optional.of(broker.endpoint());
+    return Optional.of(broker.endpoint()).filter(_ -> !withoutListener.contains(broker.node()));
   }
 
   @Override

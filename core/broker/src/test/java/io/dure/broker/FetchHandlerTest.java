@@ -149,6 +149,19 @@ class FetchHandlerTest {
   }
 
   @Test
+  void brokerWithoutMajorityClosesTheConnectionWhenItHasNoMoreRecords() {
+    send(fetch(16, 1, 0), 16);
+    assertThat(cluster.isClosing).isFalse();
+
+    cluster.current = false;
+    send(fetch(16, 0, 0, 1, 0), 16);
+    assertThat(cluster.isClosing).isFalse();
+
+    send(fetch(16, 0, 5, 1, 0), 16);
+    assertThat(cluster.isClosing).isTrue();
+  }
+
+  @Test
   void notLeaderErrorIsDelayedForVersionsWithoutLeaderEndpoint() {
     assertThat(start(fetch(16, 1, 0), 16).isOpen()).isFalse();
     var reply = start(fetch(15, 1, 0), 15);

@@ -403,22 +403,9 @@ public final class Node {
     return partitions;
   }
 
-  /**
-   * Returns the broker that clients should use for a partition, normally the leader in the
-   * committed image. If that leader is unreachable and there is no metadata leader, returns this
-   * node provided it hosts a replica, which then serves committed records. Empty if there is no
-   * leader.
-   */
+  /** Returns the appointed leader of a partition in the committed image, if there is one. */
   public Optional<Partitions.Leadership> leaderForClients(PartitionId partition) {
-    return completeImage()
-        .partition(partition)
-        .flatMap(each -> {
-          boolean lost = each.leader().filter(peerLiveness::reachable).isEmpty();
-          if (lost && metadata.published().isMinority() && each.hasMember(settings.self())) {
-            return Optional.of(new Partitions.Leadership(settings.self(), each.epoch()));
-          }
-          return each.leader().map(leader -> new Partitions.Leadership(leader, each.epoch()));
-        });
+    return completeImage().partition(partition).flatMap(Partitions.Leadership::of);
   }
 
   /** Collects the metrics of all partitions on this node. */

@@ -8,15 +8,13 @@ import io.dure.cli.client.ClusterView;
 import io.dure.cli.terminal.TerminalOutput.Style;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.LogDirDescription;
 
 /** The second part of the demo, in which brokers are killed, frozen, and restarted under load. */
 final class FailureSteps {
@@ -126,7 +124,7 @@ final class FailureSteps {
         ReadResult.all(
             demoContext.demoBrokers().bootstrap(),
             DemoContext.TOPIC,
-            DemoContext.PARTITIONS,
+            DemoContext.ALL_PARTITIONS,
             demoContext.ledger());
     return demoContext.ledger().verify(reading.numbers());
   }
@@ -242,23 +240,26 @@ final class FailureSteps {
     load.run(DemoContext.ALL_PARTITIONS, RATE);
     Thread.sleep(500);
     load.pause();
-    awaitHighWatermarkPropagation();
+    List<Integer> led =
+        demoContext.partitions().stream()
+            .filter(it -> it.leader().equals(Optional.of(survivor)))
+            .map(ClusterView.Partition::index)
+            .toList();
+    Ledger ledger = demoContext.ledger().only(led);
     demoContext.demoBrokers().kill(victims.get(0), victims.get(1));
     verifyWritesRejected(survivor);
     ReadResult reading =
-        ReadResult.all(
-            demoContext.demoBrokers().address(survivor),
-            DemoContext.TOPIC,
-            DemoContext.PARTITIONS,
-            demoContext.ledger());
-    Ledger.Finding finding = demoContext.ledger().verify(reading.numbers());
+        ReadResult.all(demoContext.demoBrokers().address(survivor), DemoContext.TOPIC, led, ledger);
+    Ledger.Finding finding = ledger.verify(reading.numbers());
     demoContext.check(
         8,
-        "the surviving broker still serves committed records",
+        "the surviving broker serves the partitions that it led",
         new Observation(
-            finding.clean(),
+            !led.isEmpty() && finding.clean(),
             finding.result(),
-            "a new consumer read all records in "
+            "a new consumer read partitions "
+                + led
+                + " in "
                 + reading.tookMs()
                 + " ms: "
                 + finding.summary()));
@@ -283,51 +284,6 @@ final class FailureSteps {
     awaitBalance();
     load.pause();
     demoContext.log("broker " + victims.get(1) + " has also restarted, and leaders are balanced");
-  }
-
-  /**
-   * Waits until every replica has learned that all acknowledged records are committed. Two brokers
-   * are enough to commit, so the third may lag briefly, and it serves only records that it knows to
-   * be committed. Records arrive together with the leader's high watermark, so one additional
-   * record is enough to propagate it.
-   */
-  private void awaitHighWatermarkPropagation() throws InterruptedException {
-    DemoBrokers.await("each partition accepts one more record", this::probeEachPartition);
-    DemoBrokers.await("all replicas have the same size", this::replicasHaveSameSize);
-  }
-
-  private boolean probeEachPartition() throws Exception {
-    for (ClusterView.Partition partition : demoContext.partitions()) {
-      int port = demoContext.demoBrokers().port(partition.leader().orElseThrow());
-      if (RawRequests.produce(port, DemoContext.TOPIC, partition.index(), (short) -1) != 0) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private boolean replicasHaveSameSize() throws Exception {
-    var sizesOfEach = new HashSet<Map<Integer, Long>>();
-    for (var directories :
-        demoContext
-            .admin()
-            .describeLogDirs(DemoContext.INITIAL_BROKERS)
-            .allDescriptions()
-            .get()
-            .values()) {
-      var sizes = new HashMap<Integer, Long>();
-      for (LogDirDescription directory : directories.values()) {
-        directory
-            .replicaInfos()
-            .forEach((partition, replica) -> {
-              if (partition.topic().equals(DemoContext.TOPIC)) {
-                sizes.put(partition.partition(), replica.size());
-              }
-            });
-      }
-      sizesOfEach.add(sizes);
-    }
-    return sizesOfEach.size() == 1;
   }
 
   /**

@@ -49,6 +49,15 @@ final class Ledger {
     acknowledged.computeIfAbsent(partition, _ -> new BitSet()).set(number);
   }
 
+  /** Returns a copy with the acknowledged records of some partitions. */
+  synchronized Ledger only(List<Integer> partitions) {
+    var copy = new Ledger();
+    acknowledged.forEach(
+        (partition, numbers) -> copy.acknowledged.put(partition, (BitSet) numbers.clone()));
+    copy.acknowledged.keySet().retainAll(partitions);
+    return copy;
+  }
+
   synchronized long acknowledgedCount() {
     return acknowledged.values().stream().mapToLong(BitSet::cardinality).sum();
   }

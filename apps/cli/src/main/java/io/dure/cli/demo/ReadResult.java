@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -31,12 +30,12 @@ record ReadResult(
    * Reads until all acknowledged records have been found and no more arrive, or until the timeout
    * expires.
    */
-  static ReadResult all(String bootstrap, String topic, int partitions, Ledger ledger) {
+  static ReadResult all(String bootstrap, String topic, List<Integer> partitions, Ledger ledger) {
     var numbers = new TreeMap<Integer, List<Integer>>();
     long startedNs = System.nanoTime();
     try (var consumer = consumer(bootstrap, Map.of())) {
       List<TopicPartition> all =
-          IntStream.range(0, partitions).mapToObj(p -> new TopicPartition(topic, p)).toList();
+          partitions.stream().map(p -> new TopicPartition(topic, p)).toList();
       consumer.assign(all);
       consumer.seekToBeginning(all);
       int quiet = 0;

@@ -250,7 +250,7 @@ final class SetupSteps {
         ReadResult.all(
             demoContext.demoBrokers().bootstrap(),
             DemoContext.TOPIC,
-            DemoContext.PARTITIONS,
+            DemoContext.ALL_PARTITIONS,
             demoContext.ledger());
     Map<Integer, Double> bytes = new TreeMap<>(reading.bytesFrom());
     double most = bytes.values().stream().mapToDouble(Double::doubleValue).max().orElse(0);

@@ -82,7 +82,12 @@ public final class FetchHandler implements Handler<FetchRequestData, FetchRespon
             context.loop(), _ -> new FetchSessions(settings.fetchSessionsPerLoop(), memory, rng));
     FetchPlan plan = loopSessions.plan(request, context.version(), cluster.nowMs());
     PendingFetch.Done done =
-        (found, builder) -> reply.send(response(plan, loopSessions, context, found, builder));
+        (found, builder) -> {
+          reply.send(response(plan, loopSessions, context, found, builder));
+          if (!cluster.isCurrent() && isDeadEnd(found)) {
+            context.signals().closeAfterResponses(); // the other brokers know the current leaders
+          }
+        };
     switch (plan) {
       case FetchPlan.Rejected(WireError error) ->
           reply.send(new FetchResponseData().setErrorCode(error.code()));
@@ -121,6 +126,13 @@ public final class FetchHandler implements Handler<FetchRequestData, FetchRespon
               : cluster.image().topic(key.topic()).map(TopicImage::id);
       topic.ifPresent(it -> partitions.countFetched(new PartitionId(it, key.partition()), bytes));
     }
+  }
+
+  /** Returns whether the consumer gets no records, and must look for another leader. */
+  private static boolean isDeadEnd(Map<FetchItem.Key, PartitionData> found) {
+    return recordBytes(found) == 0
+        && found.values().stream()
+            .anyMatch(it -> it.errorCode() == WireError.NOT_LEADER_OR_FOLLOWER.code());
   }
 
   private static long recordBytes(Map<FetchItem.Key, PartitionData> found) {

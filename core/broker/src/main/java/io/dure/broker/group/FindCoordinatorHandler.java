@@ -152,7 +152,8 @@ public final class FindCoordinatorHandler
     return Coordinators.partitionFor(cluster.image(), topic, key)
         .flatMap(cluster::leaderForClients)
         .map(Leadership::leader)
-        .flatMap(cluster.image()::broker);
+        .flatMap(cluster.image()::broker)
+        .filter(BrokerImage::live);
   }
 
   private static Coordinator rejected(String key, WireError error, String reason) {

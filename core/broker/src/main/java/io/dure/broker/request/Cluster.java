@@ -5,12 +5,12 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.NodeRoles;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.PeerRequest.Kafka;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.runtime.peer.BrokerRequests;
 import java.nio.ByteBuffer;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -63,15 +63,13 @@ public interface Cluster {
 
   /**
    * Returns the node to which clients should send controller requests. Every broker forwards them,
-   * so a live broker is returned in place of a controller-only node.
+   * so another one is returned in place of a controller that the response does not list.
+   *
+   * @param listed the live brokers in the response
    */
-  default Optional<NodeId> controllerForClients() {
-    ClusterImage image = image();
+  default Optional<NodeId> controllerAmong(Collection<NodeId> listed) {
     return controller()
-        .flatMap(node ->
-            NodeRoles.isControllerOnly(image, node)
-                ? NodeRoles.replicaHosts(image).stream().filter(image::isLive).findFirst()
-                : Optional.of(node));
+        .flatMap(node -> listed.contains(node) ? Optional.of(node) : listed.stream().findFirst());
   }
 
   /**

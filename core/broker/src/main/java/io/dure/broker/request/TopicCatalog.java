@@ -1,5 +1,6 @@
 package io.dure.broker.request;
 
+import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
@@ -9,6 +10,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Maps the topics and brokers of a cluster image to the values returned to clients. Immutable. */
 public record TopicCatalog(ClusterImage image, Cluster cluster) {
@@ -16,14 +19,20 @@ public record TopicCatalog(ClusterImage image, Cluster cluster) {
     return new TopicCatalog(cluster.image(), cluster);
   }
 
-  /** Returns the live brokers, ordered by ID. */
-  public List<BrokerImage> liveBrokers() {
-    return image.brokers().stream().filter(BrokerImage::live).toList();
+  /** Returns the addresses of the live brokers for a client that connected to {@code arrivedAt}. */
+  public SortedMap<NodeId, Endpoint> liveBrokers(Endpoint arrivedAt) {
+    SortedMap<NodeId, Endpoint> addresses = new TreeMap<>();
+    for (BrokerImage broker : image.brokers()) {
+      if (broker.live()) {
+        cluster.addressOf(broker, arrivedAt).ifPresent(it -> addresses.put(broker.node(), it));
+      }
+    }
+    return addresses;
   }
 
   /** Returns the leader of a partition, or empty if no live broker leads it. */
   public Optional<Leadership> leader(PartitionImage partition) {
-    return cluster.leaderForClients(partition.id());
+    return Leadership.of(partition).filter(it -> image.isLive(it.leader()));
   }
 
   public List<Integer> replicas(PartitionImage partition) {

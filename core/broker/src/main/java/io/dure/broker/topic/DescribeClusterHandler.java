@@ -1,18 +1,21 @@
 package io.dure.broker.topic;
 
 import io.dure.base.Endpoint;
+import io.dure.base.NodeId;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Ids;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
+import io.dure.broker.request.TopicCatalog;
 import io.dure.metadata.Access;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.security.AclOperation;
 import io.dure.wire.WireError;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
@@ -56,11 +59,12 @@ public final class DescribeClusterHandler
       return;
     }
     ClusterImage image = cluster.image();
+    Set<NodeId> listed = new TopicCatalog(image, cluster).liveBrokers(context.arrivedAt()).keySet();
     var response =
         new DescribeClusterResponseData()
             .setEndpointType(endpointType)
             .setClusterId(image.clusterId().map(id -> Ids.wire(id).toString()).orElse(""))
-            .setControllerId(cluster.controllerForClients().map(node -> node.value()).orElse(-1));
+            .setControllerId(cluster.controllerAmong(listed).map(node -> node.value()).orElse(-1));
     if (request.includeClusterAuthorizedOperations()) {
       response.setClusterAuthorizedOperations(access.clusterOperations());
     }

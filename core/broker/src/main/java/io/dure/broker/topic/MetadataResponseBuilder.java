@@ -1,10 +1,11 @@
 package io.dure.broker.topic;
 
+import io.dure.base.Endpoint;
+import io.dure.base.NodeId;
 import io.dure.broker.request.Ids;
 import io.dure.broker.request.RequestContext;
 import io.dure.broker.request.TopicCatalog;
 import io.dure.controller.state.TopicNames;
-import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
@@ -15,6 +16,7 @@ import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
@@ -22,10 +24,23 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePart
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the response to a Metadata request from a single image. Immutable. */
+/**
+ * Builds the response to a Metadata request from a single image. Immutable.
+ *
+ * @param listed the brokers in the response; no other broker is named as a leader or the controller
+ */
 record MetadataResponseBuilder(
-    TopicCatalog catalog, RequestContext context, boolean withTopicOperations) {
+    TopicCatalog catalog,
+    RequestContext context,
+    boolean withTopicOperations,
+    SortedMap<NodeId, Endpoint> listed) {
   private static final int NO_NODE = -1;
+  private static final short FIRST_VERSION_WITH_LISTENER_ERROR = 6;
+
+  MetadataResponseBuilder(
+      TopicCatalog catalog, RequestContext context, boolean withTopicOperations) {
+    this(catalog, context, withTopicOperations, catalog.liveBrokers(context.arrivedAt()));
+  }
 
   ClusterImage image() {
     return catalog.image();
@@ -41,24 +56,23 @@ record MetadataResponseBuilder(
         new MetadataResponseData()
             .setClusterId(image().clusterId().map(id -> Ids.wire(id).toString()).orElse(null))
             .setControllerId(
-                catalog.cluster().controllerForClients().map(node -> node.value()).orElse(NO_NODE));
+                catalog
+                    .cluster()
+                    .controllerAmong(listed.keySet())
+                    .map(node -> node.value())
+                    .orElse(NO_NODE));
     if (withClusterOperations) {
       response.setClusterAuthorizedOperations(context.access().clusterOperations());
     }
-    for (BrokerImage broker : catalog.liveBrokers()) {
-      catalog
-          .cluster()
-          .addressOf(broker, context.arrivedAt())
-          .ifPresent(address ->
-              response
-                  .brokers()
-                  .add(
-                      new MetadataResponseBroker()
-                          .setNodeId(broker.node().value())
-                          .setHost(address.host())
-                          .setPort(address.port())
-                          .setRack(broker.rack().orElse(null))));
-    }
+    listed.forEach((node, address) ->
+        response
+            .brokers()
+            .add(
+                new MetadataResponseBroker()
+                    .setNodeId(node.value())
+                    .setHost(address.host())
+                    .setPort(address.port())
+                    .setRack(image().rack(node).orElse(null))));
     return response;
   }
 
@@ -101,10 +115,16 @@ record MetadataResponseBuilder(
   }
 
   private MetadataResponsePartition partition(PartitionImage partition) {
-    Optional<Leadership> leader = catalog.leader(partition);
+    Optional<Leadership> live = catalog.leader(partition);
+    Optional<Leadership> leader = live.filter(it -> listed.containsKey(it.leader()));
     List<Integer> replicas = new ArrayList<>(catalog.replicas(partition));
     List<Integer> offline = catalog.offline(partition);
     WireError error = leader.isPresent() ? WireError.NONE : WireError.LEADER_NOT_AVAILABLE;
+    if (live.isPresent()
+        && leader.isEmpty()
+        && context.version() >= FIRST_VERSION_WITH_LISTENER_ERROR) {
+      error = WireError.LISTENER_NOT_FOUND;
+    }
     if (context.version() == 0 && !offline.isEmpty()) {
       // Version 0 clients look up every replica in the broker list and fail if it is missing.
       replicas.removeAll(offline);

@@ -127,6 +127,39 @@ class MetadataHandlerTest {
   }
 
   @Test
+  void fencedLeaderIsNotNamedBeforeItsSuccessorIsElected() {
+    cluster.topic("t", 1);
+    cluster.fence(1);
+
+    MetadataResponseData response = send(named("t"), 13).get();
+
+    MetadataResponsePartition partition = only(response).partitions().getFirst();
+    assertThat(response.brokers().find(1)).isNull();
+    assertThat(partition.errorCode()).isEqualTo(WireError.LEADER_NOT_AVAILABLE.code());
+    assertThat(partition.leaderId()).isEqualTo(-1);
+  }
+
+  @Test
+  void leaderWithoutTheListenerIsNotNamed() {
+    cluster.topic("t", 1);
+    cluster.withoutListener.add(new NodeId(1));
+
+    MetadataResponsePartition partition = only(send(named("t"), 6).get()).partitions().getFirst();
+    MetadataResponsePartition older = only(send(named("t"), 5).get()).partitions().getFirst();
+
+    assertThat(partition.errorCode()).isEqualTo(WireError.LISTENER_NOT_FOUND.code());
+    assertThat(partition.leaderId()).isEqualTo(-1);
+    assertThat(older.errorCode()).isEqualTo(WireError.LEADER_NOT_AVAILABLE.code());
+  }
+
+  @Test
+  void controllerIsOneOfTheListedBrokers() {
+    cluster.fence(2);
+
+    assertThat(send(named(), 5).get().controllerId()).isEqualTo(1);
+  }
+
+  @Test
   void responseWaitsForTheSuccessorOfALeaderThatHasJustExited() {
     TopicId id = cluster.topic("t", 2);
     cluster.topic("elsewhere", 1);

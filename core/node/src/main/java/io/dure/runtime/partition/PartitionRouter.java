@@ -384,7 +384,6 @@ public final class PartitionRouter implements Partitions {
         (_, host) ->
             PartitionReads.read(
                 host,
-                metadata.isMinority(),
                 request,
                 outcome -> {
                   if (outcome instanceof ReadOutcome.Loading loading && !loading.isRemote()) {
@@ -416,10 +415,7 @@ public final class PartitionRouter implements Partitions {
   private void watch(ReplicaHost host, CommitWatchers.Entry entry) {
     if (TieredLog.of(host).isRemote(entry.offset())) {
       TieredLog.of(host).watch(entry.offset(), entry::wake);
-    } else if (entry.isDue(host.partition().highWatermark(), host.lastStable())
-        || (!host.partition().leads()
-            && !host.clients().leaderChange().isInProgressForDeposedLeader()
-            && !metadata.isMinority())) {
+    } else if (entry.isDue(host.partition().highWatermark(), host.lastStable())) {
       entry.wake();
     } else {
       host.clients().commitWatchers().add(entry);

@@ -43,7 +43,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak")
 class FailoverIT {
   private static final String TOPIC = "orders";
-  private static final Duration SETTLED = Duration.ofMillis(700);
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @SuppressWarnings("NullAway.Init")
@@ -214,18 +213,17 @@ class FailoverIT {
   }
 
   @Test
-  void minorityServesReadsAndRejectsWritesUntilMajorityReturns() throws Exception {
+  void formerLeaderServesReadsAndRejectsWritesUntilMajorityReturns() throws Exception {
     try (KafkaProducer<String, String> producer = producer(cluster.bootstrap(), Map.of())) {
       for (int i = 0; i < 100; i++) {
         producer.send(new ProducerRecord<>(TOPIC, Integer.toString(i))).get();
       }
     }
-    // A record is acknowledged once two replicas have it. The third replica, on the surviving
-    // broker, may be one flush behind.
-    Thread.sleep(SETTLED.toMillis());
-    cluster.broker(1).kill();
-    cluster.broker(2).kill();
-    String survivor = cluster.address(3);
+    int leader = leader();
+    int follower = leader % 3 + 1;
+    cluster.broker(follower).kill();
+    cluster.broker(follower % 3 + 1).kill();
+    String survivor = cluster.address(leader);
 
     Map<String, Object> oneTry =
         Map.of(
@@ -255,8 +253,8 @@ class FailoverIT {
           .hasCauseInstanceOf(RetriableException.class);
     }
 
-    cluster.broker(1).restart();
-    cluster.broker(1).awaitReady();
+    cluster.broker(follower).restart();
+    cluster.broker(follower).awaitReady();
     try (KafkaProducer<String, String> producer = producer(survivor, Map.of())) {
       producer.send(new ProducerRecord<>(TOPIC, "100")).get(20, TimeUnit.SECONDS);
     }

@@ -15,6 +15,7 @@ import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -154,13 +155,45 @@ class FetchFromFollowerTest {
   }
 
   @Test
-  void isolatedFollowerServesItsRecordsAndThenRedirects() {
+  void isolatedFollowerServesNoReads() {
     isolateFollower();
     cluster.runForMs(5_000);
 
-    assertThat(read(follower, 0, -1, Set.of(follower))).isInstanceOf(ReadOutcome.Found.class);
-    assertRedirectedToLeader(read(follower, 2, -1, Set.of(follower)));
-    assertThat(read(follower, 2, -1, Set.of())).isInstanceOf(ReadOutcome.Found.class);
+    assertRedirectedToLeader(read(follower, 0, -1, Set.of(follower)));
+    assertRedirectedToLeader(read(follower, 0, -1, Set.of()));
+    assertThat(cluster.node(follower).leaderForClients(partition).orElseThrow().leader())
+        .isEqualTo(leader);
+  }
+
+  @Test
+  void isolatedLeaderServesItsRecordsAndThenRejectsWithoutHint() {
+    cluster.voters().stream()
+        .filter(node -> !node.equals(leader))
+        .forEach(other -> cluster.disconnect(leader, other));
+    cluster.runForMs(5_000);
+
+    assertThat(read(leader, 1, -1, Set.of())).isInstanceOf(ReadOutcome.Found.class);
+    assertThat(read(leader, 2, -1, Set.of()))
+        .isInstanceOfSatisfying(
+            ReadOutcome.Rejected.class,
+            rejected -> {
+              assertThat(rejected.error()).isEqualTo(WireError.NOT_LEADER_OR_FOLLOWER);
+              assertThat(rejected.where()).isEmpty();
+            });
+  }
+
+  @Test
+  void fetchAtEndOfFollowerWaitsForNextCommit() {
+    var isWoken = new AtomicBoolean();
+    cluster
+        .node(follower)
+        .partitions()
+        .watch(partition, 2, Isolation.READ_UNCOMMITTED, Runnable::run, () -> isWoken.set(true));
+    cluster.runForMs(1_000);
+    assertThat(isWoken).isFalse();
+
+    client.produceUntilCommitted(partition, "c");
+    cluster.runUntil("the fetch is woken", 1_000, isWoken::get);
   }
 
   /** A consumer that has read further would interpret the response as log truncation and fail. */
@@ -181,7 +214,7 @@ class FetchFromFollowerTest {
     assertThat(response.get())
         .isInstanceOfSatisfying(
             LocateOutcome.Rejected.class,
-            rejected -> assertThat(rejected.error()).isEqualTo(WireError.OFFSET_NOT_AVAILABLE));
+            rejected -> assertThat(rejected.error()).isEqualTo(WireError.NOT_LEADER_OR_FOLLOWER));
   }
 
   @Test

@@ -244,7 +244,6 @@ public final class CompleteBrokers {
         .filter(it -> !it.sim().isDead());
   }
 
-  /** One epoch can have two reported leaders, because a node in a minority reports itself. */
   private static Leadership newer(Leadership known, Leadership reported) {
     return reported.epoch() >= known.epoch() ? reported : known;
   }

@@ -9,6 +9,7 @@ import io.dure.log.producer.ProducerState;
 import io.dure.log.producer.VerificationGuard;
 import io.dure.log.segment.AbortedTxn;
 import io.dure.log.segment.LogSlice;
+import io.dure.metadata.PartitionImage;
 import io.dure.model.Traffic;
 import io.dure.runtime.loop.Loop;
 import io.dure.wire.WireError;
@@ -217,7 +218,12 @@ public interface Partitions {
   }
 
   /** A leader and its epoch, as known to this node. */
-  record Leadership(NodeId leader, int epoch) {}
+  record Leadership(NodeId leader, int epoch) {
+    /** Returns the leader that the controller has appointed, if there is one. */
+    public static Optional<Leadership> of(PartitionImage partition) {
+      return partition.leader().map(leader -> new Leadership(leader, partition.epoch()));
+    }
+  }
 
   /** Returns the event loop that owns a partition, whether or not this node has a replica. */
   Loop loopOf(PartitionId partition);

@@ -13,7 +13,7 @@ import java.util.Optional;
 final class FollowerFetchPolicy {
   private FollowerFetchPolicy() {}
 
-  static boolean isNear(ReplicaHost host, ReadRequest request) {
+  private static boolean isNear(ReplicaHost host, ReadRequest request) {
     return request.near().contains(host.replica().self());
   }
 

@@ -145,10 +145,7 @@ public final class OffsetLookup {
   }
 
   private LocateOutcome locateNow() {
-    boolean minority = host.services().metadata().isMinority();
-    Optional<WireError> rejection =
-        PartitionReads.rejection(
-            host, minority && !host.partition().leaderReachable(), leaderEpoch);
+    Optional<WireError> rejection = PartitionReads.rejection(host, false, leaderEpoch);
     if (rejection.isPresent()) {
       return new LocateOutcome.Rejected(rejection.get(), host.partition().leadershipElsewhere());
     }

@@ -26,15 +26,12 @@ public final class PartitionReads {
    * <p>A client may have received an offset or epoch from a newer leader that is not in this log.
    * This node therefore confirms its leadership before reporting that the position does not exist.
    */
-  public static void read(
-      ReplicaHost host, boolean minority, ReadRequest request, Consumer<ReadOutcome> done) {
-    ReadOutcome outcome = read(host, minority, request);
+  public static void read(ReplicaHost host, ReadRequest request, Consumer<ReadOutcome> done) {
+    ReadOutcome outcome = read(host, request);
     if (dependsOnEnd(host, request, outcome)) {
       host.checkLeadership(newest ->
           done.accept(
-              newest
-                  ? read(host, minority, request)
-                  : rejected(host, WireError.OFFSET_NOT_AVAILABLE)));
+              newest ? read(host, request) : rejected(host, WireError.OFFSET_NOT_AVAILABLE)));
     } else {
       done.accept(outcome);
     }
@@ -53,9 +50,9 @@ public final class PartitionReads {
     };
   }
 
-  private static ReadOutcome read(ReplicaHost host, boolean minority, ReadRequest request) {
+  private static ReadOutcome read(ReplicaHost host, ReadRequest request) {
     try {
-      return readNow(host, minority, request);
+      return readNow(host, request);
     } catch (DiskException e) {
       onReadFailure(host, request.offset(), e);
       return rejected(host, WireError.KAFKA_STORAGE_ERROR);
@@ -73,15 +70,9 @@ public final class PartitionReads {
     }
   }
 
-  private static ReadOutcome readNow(ReplicaHost host, boolean minority, ReadRequest request) {
-    // Committed records never change, so a node that cannot reach the leader may still serve them.
-    // A consumer that uses this node as its preferred read replica (KIP-392) is redirected once it
-    // has read them all, because it may still be able to reach the leader.
-    boolean partitioned = minority && !host.partition().leaderReachable();
-    boolean hasMore = request.offset() < host.partition().highWatermark();
+  private static ReadOutcome readNow(ReplicaHost host, ReadRequest request) {
     boolean mayServeAsFollower =
         FollowerFetchPolicy.mayServe(host, request)
-            || (partitioned && (hasMore || !FollowerFetchPolicy.isNear(host, request)))
             || host.clients().leaderChange().isInProgressForDeposedLeader();
     Optional<WireError> rejection = rejection(host, mayServeAsFollower, request.leaderEpoch());
     if (rejection.isPresent()) {
@@ -114,6 +105,14 @@ public final class PartitionReads {
     Optional<LogPosition> divergence = divergence(host, request);
     if (divergence.isPresent()) {
       return diverged(host, divergence.get());
+    }
+    if (request.offset() >= visibleEnd(host, request.isolation()) && host.partition().isCutOff()) {
+      // Committed records never change, but a successor may have more of them.
+      return new ReadOutcome.Rejected(
+          WireError.NOT_LEADER_OR_FOLLOWER,
+          Optional.empty(),
+          start(host),
+          host.partition().highWatermark());
     }
     return FollowerFetchPolicy.followerFor(host, request)
         .<ReadOutcome>map(follower ->

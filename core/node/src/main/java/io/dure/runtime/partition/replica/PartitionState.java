@@ -201,6 +201,11 @@ public final class PartitionState implements PendingClientRequests.PartitionView
         : reachesCommitQuorum() || (mayContinueAlone() && !metadata.isMinority());
   }
 
+  /** Returns whether this node reaches neither a controller nor enough of the replicas. */
+  public boolean isCutOff() {
+    return metadata.isMinority() && !enoughReachable();
+  }
+
   boolean reachesCommitQuorum() {
     return isCommitQuorum(context.peerLiveness()::reachable);
   }
