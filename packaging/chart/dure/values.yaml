@@ -7,6 +7,10 @@ replicas: 3
 # Enables TLS and client authentication (docs/secure/overview.md). Cannot be changed after installation.
 secure: false
 
+# Permits an ingress or external access without secure=true, and an ingress without HTTPS or with open metrics. Without
+# secure=true, anyone who can reach such an address can read all records.
+allowInsecureAccess: false
+
 # The number of brokers that initially form the cluster. Cannot be changed after installation.
 founders: 3
 
@@ -23,6 +27,7 @@ storage:
   class: "" # default: the cluster's default storage class
 
 # Settings for all brokers (see dure start --list-settings), for example num.partitions: 6
+# Passwords and other secrets among them reach the brokers in a Secret.
 settings: {}
 
 # Additional environment variables for the brokers, such as DURE_JVM_OPTS, in Kubernetes EnvVar format.
@@ -63,7 +68,7 @@ externalAccess:
   host: "" # default: the IP address of the broker's node, or the address of its load balancer
   firstNodePort: 30094 # the port of pod 0 with NodePort; each further pod has the next port
   port: 9094 # the port of each load balancer
-  sourceRanges: [] # the networks that the load balancers admit; required unless secure is true
+  sourceRanges: [] # the networks that the load balancers admit
   trafficPolicy: "" # Local preserves the clients' addresses for ACLs and quotas
   annotations: {}
 

@@ -29,6 +29,25 @@ metrics: {podMonitor: {}}
 {{- toYaml $values }}
 {{- end }}
 
+{{- /*
+The settings as text. Those in "secret" are the lines of a properties file, because other users of a node can read a
+command line, and so can everyone who may read pods. A JSON string has the escapes of such a file.
+*/}}
+{{- define "dure.settings" -}}
+{{- $secretNames := `(?i)password|secret|credential|jaas\.config|token$|\.key$|^create\.users$|^schema\.registry\.` }}
+{{- $plain := list }}
+{{- $secret := "" }}
+{{- range $key, $value := .Values.settings }}
+{{- $text := kindIs "string" $value | ternary $value (toJson $value) }}
+{{- if or (regexMatch $secretNames $key) (regexMatch "://[^/]*@" $text) }}
+{{- $secret = printf "%s%s=%s\n" $secret $key (toJson $text | trimPrefix "\"" | trimSuffix "\"") }}
+{{- else }}
+{{- $plain = append $plain (printf "%s=%s" $key $text) }}
+{{- end }}
+{{- end }}
+{{- dict "plain" $plain "secret" $secret | toJson }}
+{{- end }}
+
 {{- define "dure.image" -}}
 image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
 imagePullPolicy: {{ .Values.image.pullPolicy }}

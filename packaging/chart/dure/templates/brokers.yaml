@@ -1,5 +1,6 @@
 {{- $values := include "dure.values" . | fromYaml }}
 {{- $external := $values.externalAccess }}
+{{- $settings := include "dure.settings" . | fromJson }}
 {{- $domain := printf "%s.svc" .Release.Namespace }}
 {{- $founders := int .Values.founders }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
@@ -37,6 +38,10 @@ spec:
       {{- $annotations := dict "kubectl.kubernetes.io/default-container" "broker" }}
       {{- if $values.metrics.annotations }}
       {{- $annotations = merge $annotations (dict "prometheus.io/scrape" "true" "prometheus.io/port" "9080" "prometheus.io/path" "/metrics" "prometheus.io/scheme" (lower $scheme)) }}
+      {{- end }}
+      {{- /* The brokers read their settings only at startup, so a change must replace the pods. */}}
+      {{- with $settings.secret }}
+      {{- $_ := set $annotations "dure/settings-checksum" (sha256sum .) }}
       {{- end }}
       annotations:
         {{- mergeOverwrite $annotations (.Values.podAnnotations | default dict) | toYaml | nindent 8 }}
@@ -162,10 +167,14 @@ spec:
               exec /opt/dure/bin/entrypoint start --default log.dirs=/var/lib/dure/data "$@"
             - broker
           args:
-            {{- range $key, $value := .Values.settings }}
+            {{- if not (or $settings.secret $settings.plain) }} []{{ end }}
+            {{- if $settings.secret }}
+            - --config
+            - /etc/dure-settings/dure.properties
+            {{- end }}
+            {{- range $settings.plain }}
             - -c
-            - {{ printf "%s=%s" $key (kindIs "string" $value | ternary $value (toJson $value)) | quote }}
-            {{- else }} []
+            - {{ quote . }}
             {{- end }}
           env:
             - name: MEMBERS
@@ -230,6 +239,11 @@ spec:
               mountPath: /etc/dure-security
               readOnly: true
             {{- end }}
+            {{- if $settings.secret }}
+            - name: secret-settings
+              mountPath: /etc/dure-settings
+              readOnly: true
+            {{- end }}
             {{- with .Values.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -238,6 +252,11 @@ spec:
         - name: security
           secret:
             secretName: {{ .Release.Name }}-security
+        {{- end }}
+        {{- if $settings.secret }}
+        - name: secret-settings
+          secret:
+            secretName: {{ .Release.Name }}-settings
         {{- end }}
         - name: tmp
           emptyDir: {}

@@ -2,6 +2,7 @@
 {{- $values := include "dure.values" . | fromYaml }}
 {{- $settings := .Values.settings | default dict }}
 {{- $external := $values.externalAccess }}
+{{- $hasOpenMetrics := eq (get $settings "console.metrics.login" | toString | trim | lower) "false" }}
 {{- range $key, $value := $settings }}
 {{- if kindIs "map" $value }}
 {{- fail (printf "settings.%s is a map; with --set, escape the dots of a setting, as in --set 'settings.num\\.partitions=6'" $key) }}
@@ -20,9 +21,6 @@
 {{- if and $external.host (not (contains "{ordinal}" $external.host)) }}
 {{- fail "each broker has its own load balancer, so externalAccess.host must contain {ordinal}, as in kafka-{ordinal}.example.com" }}
 {{- end }}
-{{- if not (or .Values.secure $external.sourceRanges) }}
-{{- fail "a load balancer could open this cluster to the Internet without authentication; install with secure=true, or list the clients' networks in externalAccess.sourceRanges" }}
-{{- end }}
 {{- else if $external.sourceRanges }}
 {{- fail "externalAccess.sourceRanges applies only to externalAccess.type=LoadBalancer" }}
 {{- end }}
@@ -30,11 +28,25 @@
 {{- if and $values.ingress.enabled (not $values.ingress.host) }}
 {{- fail "ingress.enabled=true requires ingress.host, the name by which browsers reach the console" }}
 {{- end }}
+{{- if not .Values.allowInsecureAccess }}
+{{- if and $external.enabled (not (or .Values.secure $external.sourceRanges)) }}
+{{- fail "externalAccess.enabled=true would open this cluster to other networks without authentication; install with secure=true, list the networks that a load balancer admits in externalAccess.sourceRanges, or accept that with allowInsecureAccess=true" }}
+{{- end }}
+{{- if and $values.ingress.enabled (not .Values.secure) }}
+{{- fail "ingress.enabled=true would publish all records without a login; install with secure=true, or set allowInsecureAccess=true if the ingress authenticates its users" }}
+{{- end }}
+{{- if and $values.ingress.enabled (not (or $values.ingress.tlsSecret $values.ingress.https)) }}
+{{- fail "the ingress would carry the passwords and records of this secure cluster unencrypted; set ingress.tlsSecret, or ingress.https=true if TLS ends elsewhere" }}
+{{- end }}
+{{- if and $values.ingress.enabled $hasOpenMetrics }}
+{{- fail "with console.metrics.login=false, the ingress would publish the names of topics and groups without a login; remove that setting and give Prometheus a user" }}
+{{- end }}
+{{- end }}
 {{- if and $values.serviceAccount.annotations (not $values.createsAccount) }}
 {{- fail "serviceAccount.annotations requires serviceAccount.create=true" }}
 {{- end }}
 {{- if and .Values.secure $values.metrics.podMonitor.enabled (not $values.metrics.podMonitor.basicAuthSecret) }}
-{{- if ne (get $settings "console.metrics.login" | toString) "false" }}
+{{- if not $hasOpenMetrics }}
 {{- fail "the metrics of a secure cluster require a login; set metrics.podMonitor.basicAuthSecret, or the setting console.metrics.login=false" }}
 {{- end }}
 {{- end }}
