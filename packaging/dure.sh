@@ -21,10 +21,13 @@ case "${1:-}" in
   start)
     # The broker does not need the command-line parser.
     shift
+    # Keeps the records private in a directory that another user owns, and in a heap dump.
+    umask 077
     main=@BROKER_MAIN@ flags='@BROKER_FLAGS@' cache=broker
     ;;
   recover-metadata)
     shift
+    umask 077
     main=@RECOVER_MAIN@ flags='@COMMAND_FLAGS@' cache=
     ;;
   *)

@@ -36,6 +36,7 @@ import io.dure.server.bootstrap.OnlyVoterCheck;
 import io.dure.server.config.Config;
 import io.dure.server.directory.AuditFile;
 import io.dure.server.directory.CompressionLibraries;
+import io.dure.server.directory.DataDirectory;
 import io.dure.server.directory.DirectoryRecord;
 import io.dure.server.directory.DirectoryWatch;
 import io.dure.server.directory.DivergedMarker;
@@ -150,6 +151,7 @@ final class Server {
     var process = new UUID(rng.nextLong(), rng.nextLong());
     unprotectedAddresses = listeners.unprotectedAddresses(config.authorizer().isPresent());
     identity = new NodeIdentity(config, disk, disk.path(), process, listeners.brokers());
+    DataDirectory.makePrivate(disk.directory().access());
     CompressionLibraries.load(disk.directory());
     threads = new NodeThreads(config.sizing(), disk, clock, fatalErrors);
     watchdog = new Watchdog(listeners::disconnectClients, fatalErrors);

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -11,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashSet;
 import java.util.Set;
 
 /**
@@ -38,14 +41,41 @@ public final class PrivateFiles {
     }
   }
 
-  /** Returns whether all users of the machine may enter the directory and all its ancestors. */
-  public static boolean isOpenToOthers(Path directory) throws IOException {
-    for (Path each = directory.toRealPath(); each != null; each = each.getParent()) {
-      if (!Files.getPosixFilePermissions(each).contains(PosixFilePermission.OTHERS_EXECUTE)) {
-        return false;
+  /** Creates a file with mode 600, or withdraws the access of other users to an existing one. */
+  public static void createFile(Path file) throws IOException {
+    FileChannel.open(file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), FILE)
+        .close();
+    restrictMode(file);
+  }
+
+  /**
+   * Withdraws the access of other users to the contents of a directory. If another user owns the
+   * directory, as with the root of a volume, its entries are restricted instead; the launcher's
+   * umask does the same for later ones.
+   */
+  public static void restrict(Path directory) throws IOException {
+    if (!restrictMode(directory)) {
+      try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+        for (Path entry : entries) {
+          if (!Files.isSymbolicLink(entry)) {
+            restrictMode(entry);
+          }
+        }
       }
     }
-    return true;
+  }
+
+  /** Returns false if the mode cannot be changed. */
+  private static boolean restrictMode(Path path) throws IOException {
+    try {
+      Set<PosixFilePermission> mode = new HashSet<>(Files.getPosixFilePermissions(path));
+      if (mode.retainAll(DIRECTORY.value())) {
+        Files.setPosixFilePermissions(path, mode);
+      }
+      return true;
+    } catch (FileSystemException _) {
+      return false;
+    }
   }
 
   /**

@@ -82,6 +82,7 @@ public final class BrokerProcess {
     command.addAll(plan.options());
     try {
       PrivateFiles.createDirectory(plan.data());
+      PrivateFiles.createFile(log);
       var broker = new BrokerProcess(plan, command, log);
       broker.process.getOutputStream().close();
       // A virtual thread would occupy a carrier while it waits for the pipe. With as many brokers

@@ -3,7 +3,11 @@ package io.dure.server.directory;
 import io.dure.base.Disk;
 import io.dure.config.ConfigException;
 import io.dure.pki.AdminFiles;
+import io.dure.pki.PrivateFiles;
 import io.dure.pki.SecurityDirectory;
+import io.dure.text.ErrorText;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -60,6 +64,16 @@ public final class DataDirectory {
               .formatted(path, summary(others)));
     }
     return Optional.empty();
+  }
+
+  /** Keeps other users from reading the records. The directory must be known to be a broker's. */
+  public static void makePrivate(Path directory) throws ConfigException {
+    try {
+      PrivateFiles.restrict(directory);
+    } catch (IOException e) {
+      throw new ConfigException(
+          "cannot set the mode of the data directory to 700: " + ErrorText.of(e));
+    }
   }
 
   private static String summary(List<String> names) {

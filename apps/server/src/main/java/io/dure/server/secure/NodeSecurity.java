@@ -8,7 +8,6 @@ import io.dure.config.ConfigException;
 import io.dure.pki.AdminFiles;
 import io.dure.pki.JoinToken;
 import io.dure.pki.PendingToken;
-import io.dure.pki.PrivateFiles;
 import io.dure.pki.SecurityDirectory;
 import io.dure.pki.TrustedCas;
 import io.dure.runtime.storage.PinnedDirectory;
@@ -80,13 +79,6 @@ public final class NodeSecurity {
       }
       if (isUnused) {
         directory.markAdminPasswordInitial();
-      }
-      if (PrivateFiles.isOpenToOthers(data.access())) {
-        log.warn(
-            "all users of this machine can read the records and password hashes in {};"
-                + " restrict access with: chmod 700 {}",
-            data.path(),
-            data.path());
       }
       return new NodeSecurity(data, directory.readCas(), clock, password);
     } catch (IOException | GeneralSecurityException e) {

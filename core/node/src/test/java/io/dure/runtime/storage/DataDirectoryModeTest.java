@@ -30,18 +30,6 @@ class DataDirectoryModeTest {
   }
 
   @Test
-  void existingDirectoryKeepsItsMode() throws Exception {
-    Path data = Files.createDirectory(parent.resolve("data"));
-    Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxr-xr-x"));
-
-    FileDisk.open(data).close();
-
-    assertThat(mode(data)).isEqualTo("rwxr-xr-x");
-    assertThat(PrivateFiles.isOpenToOthers(data)).as("below a private directory").isFalse();
-    assertThat(PrivateFiles.isOpenToOthers(parent.getRoot())).isTrue();
-  }
-
-  @Test
   void blockSizeOfUnknownFileSystemUsesDefault() {
     assertThat(FileDisk.blockBytesOf(parent.resolve("missing"))).isEqualTo(4_096);
   }

@@ -3,6 +3,7 @@ package io.dure.backup.store;
 import static io.dure.backup.store.BackupException.permanent;
 
 import io.dure.base.DiskFile;
+import io.dure.pki.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -51,6 +52,8 @@ record DirectoryBucket(String directory) implements Bucket {
   public void put(String key, Content content) {
     try {
       Path root = Path.of(directory);
+      // A backup that was copied here may have lost its mode.
+      PrivateFiles.restrict(root);
       Path incomplete = createBelow(root, root.resolve(INCOMPLETE));
       Path temporary = Files.createFile(incomplete.resolve(UUID.randomUUID().toString()));
       try (var file = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
