@@ -149,8 +149,12 @@ public final class Console implements AutoCloseable {
         };
     boolean hasOpenMetrics = settings.login().filter(ConsoleSettings.Login::forMetrics).isEmpty();
     boolean isOpen = login.isEmpty() && !opened.needsCertificate();
-    opened.onProbe("/health/", open(new HealthPages(nodeView, isOpen)));
-    opened.onAnyName("/metrics", hasOpenMetrics ? open(metrics) : guarded(metricsOfUser, login));
+    opened.onProbe(
+        "/health/",
+        (exchange, query) ->
+            new HealthPages(nodeView, isOpen && opened.rebindingRejection(exchange).isEmpty())
+                .handle(query));
+    opened.onScrape("/metrics", hasOpenMetrics ? open(metrics) : guarded(metricsOfUser, login));
     opened.on("/api/", guarded(apis, login));
     login.ifPresent(it -> {
       opened.onLogin("/api/login", it::login);
@@ -179,7 +183,8 @@ public final class Console implements AutoCloseable {
     }
     if (login.isPresent()) {
       log.info(
-          "the console at {} requires users to log in with their cluster credentials",
+          "the console at {}://{} requires users to log in with their cluster credentials",
+          opened.isEncrypted() ? "https" : "http",
           opened.address());
       if (!opened.isEncrypted() && !opened.isLoopback()) {
         log.warn(

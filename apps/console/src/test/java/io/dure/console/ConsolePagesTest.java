@@ -143,12 +143,6 @@ class ConsolePagesTest {
   }
 
   @Test
-  void metricsAndHealthAcceptAnyHostHeader() throws Exception {
-    assertThat(raw("/metrics", "dure-0.dure.svc:9080")).isEqualTo("200");
-    assertThat(raw("/health/ready", "dure-0.dure.svc:9080")).isEqualTo("200");
-  }
-
-  @Test
   void crossOriginWritesAreRejected() throws Exception {
     node.brokers(1);
     String ours = "http://" + at;

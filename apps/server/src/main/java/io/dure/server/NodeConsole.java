@@ -15,19 +15,17 @@ import io.dure.console.node.NodeView;
 import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.net.peer.PeerLinks;
-import io.dure.net.tls.Tls;
-import io.dure.net.tls.TlsSettings.ClientAuth;
 import io.dure.runtime.Node;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.runtime.storage.FileDisk;
 import io.dure.server.config.Config;
 import io.dure.server.console.CheckupRequests;
+import io.dure.server.console.ConsoleAccess;
 import io.dure.server.console.ConsoleRpcClient;
 import io.dure.server.console.InProcessClient;
 import io.dure.server.console.InProcessNodeView;
 import io.dure.server.console.InProcessRecordReader;
 import io.dure.server.console.InProcessRecords;
-import io.dure.server.console.NodeAccounts;
 import io.dure.server.listener.ServerListeners;
 import java.io.IOException;
 import java.util.List;
@@ -41,7 +39,7 @@ final class NodeConsole {
   private static final int FALLBACK_PORTS = 32;
 
   private final Config config;
-  private final Optional<Tls> tls;
+  private final Optional<ConsoleSettings.Tls> tls;
   private final Optional<ConsoleSettings.Login> login;
   private final ConsoleRpcClient rpcClient =
       new ConsoleRpcClient(Executors.newVirtualThreadPerTaskExecutor());
@@ -65,8 +63,9 @@ final class NodeConsole {
       Supplier<Optional<Node>> node,
       Supplier<Optional<ApiHandlers>> handlers) {
     this.config = config;
-    this.tls = listeners.tls();
-    this.login = login(config, listeners, handlers);
+    var access = new ConsoleAccess(config, listeners.securities(), listeners.users());
+    this.tls = access.tls();
+    this.login = access.login(handlers);
     var nodeView =
         new InProcessNodeView(
             self,
@@ -79,7 +78,7 @@ final class NodeConsole {
             peers,
             rpcClient,
             disk,
-            tls,
+            listeners.tls(),
             new NodeView.Security(
                 config.get(SecurityKeys.SECURE),
                 config.authorizer(),
@@ -96,29 +95,9 @@ final class NodeConsole {
                 InProcessRecords.decoderOf(config)));
   }
 
-  /**
-   * Returns the login settings, or empty if the broker has neither authentication nor
-   * authorization.
-   */
-  private static Optional<ConsoleSettings.Login> login(
-      Config config, ServerListeners listeners, Supplier<Optional<ApiHandlers>> handlers) {
-    boolean hasAuthorizer = config.authorizer().isPresent();
-    return hasAuthorizer || listeners.hasSaslListener()
-        ? Optional.of(
-            new ConsoleSettings.Login(
-                new NodeAccounts(
-                    listeners.passwords(),
-                    listeners.logins(),
-                    listeners.loginCertificates(),
-                    hasAuthorizer,
-                    handlers),
-                config.get(NodeKeys.CONSOLE_METRICS_LOGIN)))
-        : Optional.empty();
-  }
-
   /** Starts the console if it is enabled. */
   void open(String advertisedHost) throws ConfigException {
-    Optional<Endpoint> wanted = config.get(NodeKeys.CONSOLE);
+    Optional<Endpoint> wanted = ConsoleAccess.address(config);
     if (wanted.isEmpty()) {
       console.startSampling();
       return;
@@ -138,7 +117,7 @@ final class NodeConsole {
                       },
                       List.of(advertisedHost),
                       config.getOrDefault(NodeKeys.CONSOLE_PUBLIC_URLS),
-                      tls.map(NodeConsole::encryption),
+                      tls,
                       login))
               .toString();
     } catch (IOException e) {
@@ -147,15 +126,6 @@ final class NodeConsole {
                   + " disable it with --console off")
               .formatted(wanted.get(), e.getMessage()));
     }
-  }
-
-  private static ConsoleSettings.Tls encryption(Tls tls) {
-    return new ConsoleSettings.Tls(
-        tls::context,
-        tls::serverParameters,
-        tls::trusts,
-        tls.clientAuth() == ClientAuth.REQUESTED,
-        tls.clientAuth() == ClientAuth.REQUIRED);
   }
 
   /** Uses the current certificates for new connections. */

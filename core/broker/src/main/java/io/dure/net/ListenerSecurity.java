@@ -24,10 +24,14 @@ public record ListenerSecurity(Optional<Tls> tls, Optional<Logins> logins, boole
 
   /** Returns whether the listener accepts unauthenticated clients. */
   public boolean allowsAnonymous() {
-    boolean asksForCertificates =
-        tls.filter(each -> each.clientAuth() == ClientAuth.REQUIRED).isPresent();
     return tls.filter(Tls::allowsPlaintext).isPresent()
-        || (logins.isEmpty() && !asksForCertificates);
+        || (logins.isEmpty() && !requiresCertificate());
+  }
+
+  /** Returns whether the listener rejects every client without a trusted certificate. */
+  public boolean requiresCertificate() {
+    return tls.filter(it -> it.clientAuth() == ClientAuth.REQUIRED && !it.allowsPlaintext())
+        .isPresent();
   }
 
   /**

@@ -53,8 +53,8 @@ public final class NodeKeys {
   public static final Setting<Optional<Endpoint>> CONSOLE =
       KEYS.node("console", Addresses.OR_OFF, "127.0.0.1:9080")
           .text(
-              "The address of the console, /metrics and /health (--console). If the"
-                  + " default port is busy, one of the next 32 is used.");
+              "The address of the console, /metrics and /health (--console). Without a host, it"
+                  + " listens where the listeners do. If the default port is busy, one of the next 32 is used.");
   public static final Setting<List<PublicUrl>> CONSOLE_PUBLIC_URLS =
       KEYS.node("console.public.urls", PublicUrl.LIST)
           .text(

@@ -21,7 +21,7 @@ import javax.net.ssl.SSLParameters;
  *     addresses, {@code localhost} and the host on which it listens; the advertised host comes
  *     first
  * @param publicUrls the URLs of the proxies in front of this console
- * @param tls the TLS settings for non-loopback addresses; empty if TLS is disabled
+ * @param tls empty if TLS is disabled
  * @param login the login settings; empty if no login is required
  */
 public record ConsoleSettings(
@@ -39,15 +39,24 @@ public record ConsoleSettings(
    * @param parameters returns a new copy of the enabled protocols and cipher suites
    * @param trusts tests whether a client's certificate chain is currently trusted; false for an
    *     empty chain
-   * @param wantsCertificate whether a client certificate is requested
-   * @param needsCertificate whether a client certificate is required
    */
   public record Tls(
       Supplier<SSLContext> context,
       Supplier<SSLParameters> parameters,
       Predicate<List<X509Certificate>> trusts,
-      boolean wantsCertificate,
-      boolean needsCertificate) {}
+      ClientCertificate clientCertificate) {}
+
+  /** The use of a client's certificate. A console on loopback uses TLS only if it requires one. */
+  public enum ClientCertificate {
+    IGNORED,
+    OPTIONAL,
+    REQUIRED_UNLESS_LOOPBACK,
+    REQUIRED;
+
+    boolean isRequiredWithTls() {
+      return this == REQUIRED || this == REQUIRED_UNLESS_LOOPBACK;
+    }
+  }
 
   /**
    * @param forMetrics whether {@code /metrics} also requires a login

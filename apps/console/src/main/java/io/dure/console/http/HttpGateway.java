@@ -103,10 +103,12 @@ public final class HttpGateway implements AutoCloseable {
     System.setProperty("sun.net.httpserver.nodelay", "true");
     Endpoint wanted = settings.address();
     InetAddress address = InetAddress.getByName(wanted.host());
-    HttpServer server =
-        settings.tls().isPresent() && !address.isLoopbackAddress()
-            ? HttpsServer.create()
-            : HttpServer.create();
+    boolean isEncrypted =
+        settings.tls().stream()
+            .anyMatch(it ->
+                !address.isLoopbackAddress()
+                    || it.clientCertificate() == ConsoleSettings.ClientCertificate.REQUIRED);
+    HttpServer server = isEncrypted ? HttpsServer.create() : HttpServer.create();
     for (int i = 0; ; i++) {
       try {
         server.bind(new InetSocketAddress(address, wanted.port() + i), CONNECTIONS);
@@ -163,12 +165,25 @@ public final class HttpGateway implements AutoCloseable {
     routes.add(new Route(path, page, logins, exchange -> browserRejection(exchange, true)));
   }
 
-  /** Adds a page for programs, which may use any host name. Such a page must be read-only. */
-  public void onAnyName(String path, HttpPage page) {
-    routes.add(new Route(path, page, scrapes, this::certificateRejection));
+  /** Adds a read-only page for programs; see {@link #rebindingRejection}. */
+  public void onScrape(String path, HttpPage page) {
+    routes.add(
+        new Route(
+            path, page, scrapes, it -> certificateRejection(it).or(() -> rebindingRejection(it))));
   }
 
-  /** Adds a page like {@link #onAnyName} for health probes, which have no client certificate. */
+  /**
+   * Rejects an unknown host name if a website may have directed it here. Only programs on other
+   * machines may use any name, such as that of a service. A browser always adds the header {@code
+   * Accept-Language}, which a page cannot remove.
+   */
+  public Optional<Response> rebindingRejection(HttpExchange exchange) {
+    return loopback || exchange.getRequestHeaders().containsKey("Accept-Language")
+        ? origins.hostRejection(exchange.getRequestHeaders())
+        : Optional.empty();
+  }
+
+  /** Adds a read-only page for health probes, which use any name and have no certificate. */
   public void onProbe(String path, HttpPage page) {
     routes.add(new Route(path, page, probes, _ -> Optional.empty()));
   }
@@ -176,7 +191,7 @@ public final class HttpGateway implements AutoCloseable {
   /** Returns whether all pages except the health probes require a client certificate. */
   public boolean needsCertificate() {
     return isEncrypted()
-        && settings.tls().filter(ConsoleSettings.Tls::needsCertificate).isPresent();
+        && settings.tls().filter(it -> it.clientCertificate().isRequiredWithTls()).isPresent();
   }
 
   private Optional<Response> certificateRejection(HttpExchange exchange) {

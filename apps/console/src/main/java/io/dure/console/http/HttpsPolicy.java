@@ -29,7 +29,7 @@ final class HttpsPolicy extends HttpsConfigurator {
   @Override
   public void configure(HttpsParameters parameters) {
     SSLParameters ssl = tls.parameters().get();
-    ssl.setWantClientAuth(tls.wantsCertificate() || tls.needsCertificate());
+    ssl.setWantClientAuth(tls.clientCertificate() != ConsoleSettings.ClientCertificate.IGNORED);
     parameters.setSSLParameters(ssl);
   }
 
@@ -38,7 +38,8 @@ final class HttpsPolicy extends HttpsConfigurator {
    * trusted.
    */
   static Optional<Response> rejection(ConsoleSettings.Tls tls, HttpExchange exchange) {
-    return tls.needsCertificate() && !tls.trusts().test(clientCertificates(exchange))
+    return tls.clientCertificate().isRequiredWithTls()
+            && !tls.trusts().test(clientCertificates(exchange))
         ? Optional.of(
             Response.rejected(
                 403,

@@ -33,19 +33,26 @@ public record OriginCheck(String host, List<String> others, List<PublicUrl> publ
 
   Optional<Response> rejection(HttpExchange exchange, boolean mayWrite) {
     Headers headers = exchange.getRequestHeaders();
-    String host = Optional.ofNullable(headers.getFirst("Host")).orElse("");
-    return nameRejection("Host", host)
-        .or(() ->
-            forwardedHosts(headers)
-                .flatMap(each -> nameRejection("X-Forwarded-Host", each).stream())
-                .findFirst())
+    return hostRejection(headers)
         .or(() ->
             switch (exchange.getRequestMethod()) {
               case "GET", "HEAD" -> Optional.empty();
-              case "POST" -> changeRejection(headers, host, mayWrite);
+              case "POST" -> changeRejection(headers, hostOf(headers), mayWrite);
               default ->
                   Optional.of(Response.rejected(405, "only GET, HEAD and POST are supported"));
             });
+  }
+
+  Optional<Response> hostRejection(Headers headers) {
+    return nameRejection("Host", hostOf(headers))
+        .or(() ->
+            forwardedHosts(headers)
+                .flatMap(each -> nameRejection("X-Forwarded-Host", each).stream())
+                .findFirst());
+  }
+
+  private static String hostOf(Headers headers) {
+    return Optional.ofNullable(headers.getFirst("Host")).orElse("");
   }
 
   /**

@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * Serves {@code /health/live}, which reports that the process is running, and {@code
  * /health/ready}, which reports whether the broker is serving clients. If it is not, the response
- * is 503. The response lists the reasons, one per line, if the console requires no authentication.
+ * is 503. The response lists the reasons, one per line, if the client may also read the console.
  */
 public final class HealthPages implements Page {
   private final NodeView nodeView;

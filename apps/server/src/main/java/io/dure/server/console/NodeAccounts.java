@@ -5,6 +5,7 @@ import io.dure.console.login.Accounts;
 import io.dure.metadata.Access;
 import io.dure.net.login.Logins;
 import io.dure.net.login.UserPasswords;
+import io.dure.net.login.UserPasswords.Verdict;
 import io.dure.net.tls.Tls;
 import io.dure.security.TokenCheck;
 import java.security.cert.X509Certificate;
@@ -16,12 +17,13 @@ import java.util.function.Supplier;
  * The cluster's users as seen by the console. They log in with their SASL passwords or tokens, and
  * have the same permissions as their Kafka clients. Thread-safe.
  *
+ * @param passwords those of each listener
  * @param certificates the TLS settings if client certificates authenticate users on the broker's
  *     port, otherwise empty
  * @param handlers empty until the node accepts requests
  */
 public record NodeAccounts(
-    UserPasswords passwords,
+    List<UserPasswords> passwords,
     List<Logins> listeners,
     Optional<Tls> certificates,
     boolean hasAuthorizer,
@@ -30,11 +32,11 @@ public record NodeAccounts(
 
   @Override
   public Check check(String user, String password) {
-    return switch (passwords.check(user, password)) {
-      case RIGHT -> Check.RIGHT;
-      case WRONG -> Check.WRONG;
-      case UNDECIDED -> Check.UNDECIDED;
-    };
+    List<Verdict> verdicts = passwords.stream().map(it -> it.check(user, password)).toList();
+    if (verdicts.contains(Verdict.RIGHT)) {
+      return Check.RIGHT;
+    }
+    return verdicts.contains(Verdict.UNDECIDED) ? Check.UNDECIDED : Check.WRONG;
   }
 
   @Override
@@ -44,7 +46,7 @@ public record NodeAccounts(
 
   @Override
   public Optional<String> passwordVersion(String user) {
-    return passwords.version(user);
+    return passwords.stream().flatMap(it -> it.version(user).stream()).findFirst();
   }
 
   @Override

@@ -11,7 +11,6 @@ import io.dure.net.ListenerSecurity;
 import io.dure.net.SocketLoop;
 import io.dure.net.listener.Listener;
 import io.dure.net.login.Logins;
-import io.dure.net.login.UserPasswords;
 import io.dure.net.peer.PeerLinks;
 import io.dure.net.tls.Tls;
 import io.dure.net.tls.TlsSettings;
@@ -39,7 +38,7 @@ public final class ServerListeners {
   private final List<ListenerConfig> configs;
   private final List<ListenerSecurity> securities = new ArrayList<>();
   private final BrokerSecurity brokers;
-  private final UserPasswords passwords;
+  private final NodeUsers users;
   private final LocalhostClients localhostClients;
 
   /** TLS contexts by settings, shared among listeners with the same settings. */
@@ -58,17 +57,12 @@ public final class ServerListeners {
   /** Reads the certificates and users in the settings. Does not open any port. */
   public ServerListeners(Config config, NodeUsers users, Clock clock) throws ConfigException {
     this.config = config;
+    this.users = users;
     configs = config.listeners();
     localhostClients = LocalhostClients.of(config, System.getenv());
     for (ListenerConfig each : configs) {
       securities.add(security(each, users, clock, securities.isEmpty()));
     }
-    passwords =
-        securities.stream()
-            .flatMap(each -> each.logins().stream())
-            .findFirst()
-            .map(Logins::passwords)
-            .orElseGet(() -> UserPasswords.of(users));
     brokers = new BrokerSecurity(securities.getFirst(), config.authorizer().map(users::brokers));
     boolean hasPeers = config.isGiven(NodeKeys.CLUSTER) || config.isGiven(NodeKeys.JOIN);
     if (hasPeers) {
@@ -125,27 +119,14 @@ public final class ServerListeners {
     return securities.getFirst().tls();
   }
 
-  /** Returns whether any listener authenticates clients with SASL. */
-  public boolean hasSaslListener() {
-    return securities.stream().anyMatch(each -> each.logins().isPresent());
+  /** Returns the certificates and users of each listener. */
+  public List<ListenerSecurity> securities() {
+    return List.copyOf(securities);
   }
 
-  /** Returns the users and mechanisms of each SASL listener. */
-  public List<Logins> logins() {
-    return securities.stream().flatMap(each -> each.logins().stream()).toList();
-  }
-
-  /** Returns the users of the first SASL listener. */
-  public UserPasswords passwords() {
-    return passwords;
-  }
-
-  /**
-   * Returns the TLS settings with which the inter-broker listener identifies clients by
-   * certificate, or empty if it does not.
-   */
-  public Optional<Tls> loginCertificates() {
-    return tls().filter(_ -> securities.getFirst().logins().isEmpty());
+  /** Returns the users that are stored in the metadata. */
+  public NodeUsers users() {
+    return users;
   }
 
   /**

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dure.base.Endpoint;
 import io.dure.console.Console;
 import io.dure.console.FakeNode;
+import io.dure.console.http.ConsoleSettings.ClientCertificate;
 import io.dure.console.http.ConsoleSettings.Write;
 import io.dure.console.login.FakeAccounts;
 import io.dure.net.tls.CertificateAuthority;
@@ -141,8 +142,7 @@ class ConsoleTlsTest {
             certificates::context,
             certificates::serverParameters,
             chain -> isTrusted.get() && certificates.trusts(chain),
-            false,
-            true);
+            ClientCertificate.REQUIRED);
     var node = new FakeNode();
     try (var console = new Console(node, node, node);
         var known = browser(ca.settings("client"));
@@ -199,7 +199,10 @@ class ConsoleTlsTest {
 
   private static ConsoleSettings.Tls settings(Tls tls, boolean needsCertificate) {
     return new ConsoleSettings.Tls(
-        tls::context, tls::serverParameters, tls::trusts, !needsCertificate, needsCertificate);
+        tls::context,
+        tls::serverParameters,
+        tls::trusts,
+        needsCertificate ? ClientCertificate.REQUIRED_UNLESS_LOOPBACK : ClientCertificate.OPTIONAL);
   }
 
   private static int open(Console console, ConsoleSettings.Tls tls) throws IOException {

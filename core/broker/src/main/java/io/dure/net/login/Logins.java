@@ -91,8 +91,8 @@ public final class Logins {
                 BearerTokens.of(
                     settings.tokens(), Optional.ofNullable(jaas.get(Mechanism.OAUTHBEARER))))
             : Optional.empty();
-    return new Logins(
-        settings, protocol, brokers, new UserPasswords(users, brokers, stored), tokens, clock);
+    var passwords = new UserPasswords(users, brokers, stored, settings.mechanisms());
+    return new Logins(settings, protocol, brokers, passwords, tokens, clock);
   }
 
   private static Optional<BrokerAccount> account(LoginSettings settings, Map<Mechanism, Jaas> jaas)

@@ -6,6 +6,8 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,15 +34,26 @@ public final class UserPasswords {
   /** The most recently computed credentials for the inter-broker account. */
   private final Map<ScramMechanism, ScramCredential> brokerCredentials = new ConcurrentHashMap<>();
 
+  /** The stored credentials that the listener's mechanisms can verify. */
+  private final List<ScramMechanism> usable;
+
   private final StoredPasswords stored;
   private final MockCredentials mocks;
 
   /**
    * @param configured the PLAIN passwords by user
    * @param brokers the inter-broker account
+   * @param mechanisms those that the listener offers
    */
   UserPasswords(
-      Map<String, String> configured, Optional<BrokerAccount> brokers, StoredPasswords stored) {
+      Map<String, String> configured,
+      Optional<BrokerAccount> brokers,
+      StoredPasswords stored,
+      Collection<Mechanism> mechanisms) {
+    this.usable =
+        mechanisms.contains(Mechanism.PLAIN)
+            ? List.of(ScramMechanism.values())
+            : mechanisms.stream().flatMap(it -> it.scram().stream()).toList();
     this.configured = Map.copyOf(configured);
     this.brokers = brokers;
     this.stored = stored;
@@ -49,7 +62,7 @@ public final class UserPasswords {
 
   /** Returns the stored users only, for a broker whose listeners do not use SASL. */
   public static UserPasswords of(StoredPasswords stored) {
-    return new UserPasswords(Map.of(), Optional.empty(), stored);
+    return new UserPasswords(Map.of(), Optional.empty(), stored, List.of(Mechanism.PLAIN));
   }
 
   private static ScramFormatter formatter(ScramMechanism mechanism)
@@ -102,7 +115,7 @@ public final class UserPasswords {
     }
   }
 
-  /** Checks a password against all of the user's credentials. Takes several milliseconds. */
+  /** Checks a password against the user's usable credentials. Takes several milliseconds. */
   Verdict check(String user, char[] password) throws GeneralSecurityException {
     String given = new String(password);
     boolean right =
@@ -114,7 +127,7 @@ public final class UserPasswords {
       return Verdict.RIGHT;
     }
     boolean hashed = false;
-    for (ScramMechanism mechanism : ScramMechanism.values()) {
+    for (ScramMechanism mechanism : usable) {
       Optional<ScramCredential> credential = stored.of(mechanism, user).map(UserPasswords::decode);
       if (credential.isPresent()) {
         hashed = true;
@@ -125,7 +138,9 @@ public final class UserPasswords {
     }
     if (!hashed) {
       for (ScramMechanism mechanism : mocks.mechanisms(user)) {
-        matches(mechanism, mocks.of(mechanism, user), given);
+        if (usable.contains(mechanism)) {
+          matches(mechanism, mocks.of(mechanism, user), given);
+        }
       }
     }
     return hashed || configured.containsKey(user) || stored.isLoaded()
