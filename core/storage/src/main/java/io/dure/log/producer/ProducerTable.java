@@ -23,12 +23,16 @@ import java.util.stream.Collectors;
  * depends only on the log's batches, except for {@link #announce} and the {@link WriteTimes}.
  * Confined to the log's event loop.
  *
- * <p>If there are more than {@value #MAX_PRODUCERS} producers, the least recently used is evicted.
- * Producers with an open transaction are retained; the coordinators limit their number and end
- * their transactions. The broker also limits the total size of all its tables using {@link #evict}.
+ * <p>The broker limits the total size of all its tables using {@link #evict}. Producers with an
+ * open transaction are retained; the coordinators limit their number and end their transactions.
  */
 public final class ProducerTable {
-  static final int MAX_PRODUCERS = 50_000;
+  /**
+   * The limit for a table that is rebuilt from a log, which no budget counts yet. A replay meets
+   * the producers that were evicted long ago. The limit exceeds the broker's entire budget, so the
+   * replay drops no producer that the broker could keep.
+   */
+  static final long MAX_UNTRACKED_PRODUCERS = Runtime.getRuntime().maxMemory() / 3_000;
 
   private static final ProducerVerdict ACCEPTED = new ProducerVerdict.Accepted();
 
@@ -277,7 +281,7 @@ public final class ProducerTable {
     } else {
       add(producer, id, bytes, at);
     }
-    if (producers.size() > MAX_PRODUCERS) {
+    if (producers.size() > MAX_UNTRACKED_PRODUCERS && tracker.equals(ProducerTracker.NONE)) {
       evictOldest(1, Long.MAX_VALUE);
     }
     onResized();

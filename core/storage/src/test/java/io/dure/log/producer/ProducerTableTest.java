@@ -9,6 +9,7 @@ import io.dure.log.format.TxnMarker;
 import io.dure.log.segment.AbortedTxn;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that duplicate batches and sequence gaps are detected as in Apache Kafka. */
@@ -156,15 +157,28 @@ class ProducerTableTest {
     assertThat(table.size()).isZero();
   }
 
-  @Test
-  void numberOfProducersIsBounded() {
-    for (int id = 0; id < ProducerTable.MAX_PRODUCERS + 10; id++) {
-      ByteBuffer batch = ByteBuffer.allocate(BatchFormat.HEADER_BYTES);
-      batch.putLong(43, id);
-      table.apply(batch, 0);
+  private void appendOtherProducers(long count) {
+    ByteBuffer batch = ByteBuffer.allocate(BatchFormat.HEADER_BYTES);
+    for (long id = ID + 1; id <= ID + count; id++) {
+      table.apply(batch.putLong(43, id), 0);
     }
+  }
 
-    assertThat(table.size()).isEqualTo(ProducerTable.MAX_PRODUCERS);
+  @Test
+  void retryIsRecognizedAfterManyOtherProducers() {
+    append(3, 0, 0);
+
+    appendOtherProducers(55_000);
+
+    assertThat(table.contains(ID)).isTrue();
+  }
+
+  @Test
+  @Tag("slow")
+  void replayIsBounded() {
+    appendOtherProducers(ProducerTable.MAX_UNTRACKED_PRODUCERS + 10);
+
+    assertThat((long) table.size()).isEqualTo(ProducerTable.MAX_UNTRACKED_PRODUCERS);
   }
 
   // ---- transactions
@@ -387,11 +401,8 @@ class ProducerTableTest {
   @Test
   void producersWithOpenTransactionAreNotExpiredOrEvicted() {
     append(transactional(1, 0, 0));
-    for (int id = 100; id < ProducerTable.MAX_PRODUCERS + 200; id++) {
-      ByteBuffer batch = ByteBuffer.allocate(BatchFormat.HEADER_BYTES);
-      batch.putLong(43, id);
-      table.apply(batch, 0);
-    }
+    appendOtherProducers(10);
+    table.evict(5, Long.MAX_VALUE);
     table.expire(Long.MAX_VALUE, 1);
 
     assertThat(table.inTransaction(ID, (short) 0)).isTrue();
