@@ -20,9 +20,18 @@ final class EndTxnRules {
   static TxnRuleResult decide(TxnCommand.End end, TxnDecisionBuilder turn) {
     Optional<Transaction> known = turn.find(end.transactionalId());
     if (known.isEmpty()) {
-      return rejected(WireError.INVALID_PRODUCER_ID_MAPPING);
+      return unknownProducer(end);
     }
     return end.bumpsEpoch() ? version2(end, known.get(), turn) : older(end, known.get(), turn);
+  }
+
+  /**
+   * The ID may have been evicted, and may have another producer by now. Flink repeats the commits
+   * of a savepoint, and recovers from PRODUCER_FENCED, but not from INVALID_PRODUCER_ID_MAPPING.
+   * The outcome is unknown, so the commit must fail.
+   */
+  private static TxnRuleResult unknownProducer(TxnCommand.End end) {
+    return end.commit() ? fenced() : rejected(WireError.INVALID_PRODUCER_ID_MAPPING);
   }
 
   // ---- older clients
@@ -30,7 +39,7 @@ final class EndTxnRules {
   private static TxnRuleResult older(
       TxnCommand.End end, Transaction current, TxnDecisionBuilder turn) {
     if (current.producerId() != end.producer().id()) {
-      return rejected(WireError.INVALID_PRODUCER_ID_MAPPING);
+      return unknownProducer(end);
     }
     if (current.epoch() != end.producer().epoch()) {
       return rejected(WireError.PRODUCER_FENCED);
@@ -74,7 +83,7 @@ final class EndTxnRules {
             && requester.epoch() == MAX_CLIENT_EPOCH
             && current.epoch() == 0;
     if (current.producerId() != requester.id() && !newId) {
-      return rejected(WireError.INVALID_PRODUCER_ID_MAPPING);
+      return unknownProducer(end);
     }
     if (current.isOrphaned()) {
       return fenced();

@@ -92,11 +92,16 @@ public record Transaction(
    * has taken the transactional ID since.
    */
   boolean hasTimedOut(ProducerRef producer) {
-    return (state == TransactionState.PREPARE_ABORT || state == TransactionState.COMPLETE_ABORT)
-        && updateMs >= expiryMs()
+    return hasTimedOut()
         && producerId == producer.id()
         && epoch == producer.epoch() + 1
         && !isOrphaned();
+  }
+
+  /** Returns whether the last transaction was aborted after its timeout. */
+  boolean hasTimedOut() {
+    return (state == TransactionState.PREPARE_ABORT || state == TransactionState.COMPLETE_ABORT)
+        && updateMs >= expiryMs();
   }
 
   boolean isIdle() {

@@ -16,8 +16,9 @@ import java.util.Set;
  *
  * <p>Each large application has one queue for the IDs that it used at most once, and one for the
  * others. The remaining IDs are grouped by their length, which random IDs have in common. The
- * longest queue loses its oldest IDs. The newest of every queue remain, because Flink commits its
- * latest transactions again when it recovers, and cannot recover without their IDs.
+ * longest queue loses its oldest IDs. The newest of every queue remain, because their producers are
+ * the most likely to continue. An ID whose transaction has timed out counts as reused: its producer
+ * has yet to learn of the abort, and Spring would skip its records after a fencing.
  */
 final class TxnAdmission {
   /** The fraction of the shard that one eviction frees, and above which an application is large. */
@@ -147,7 +148,7 @@ final class TxnAdmission {
       boolean isLarge =
           applications.bytesOf(each.prefix())
               > Math.max(each.bytes(), memory.usedBytes() / STEP_DIVISOR);
-      boolean isReused = each.last().isReused();
+      boolean isReused = each.last().isReused() || each.last().hasTimedOut();
       QueueKey queue =
           isLarge
               ? new ByPrefix(each.prefix(), isReused)

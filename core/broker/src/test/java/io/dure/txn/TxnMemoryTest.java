@@ -90,8 +90,34 @@ class TxnMemoryTest {
     assertThat(List.of(quiet, stopped.getLast(), running.getLast()))
         .map(this::errorOf)
         .containsOnly(WireError.NONE);
-    assertThat(errorOf(running.getFirst())).isEqualTo(WireError.INVALID_PRODUCER_ID_MAPPING);
+    assertThat(errorOf(running.getFirst())).isEqualTo(WireError.PRODUCER_FENCED);
     assertThat(log).doesNotContain(new TxnRecord.Forgotten("running-0-0"));
+  }
+
+  @Test
+  void repeatedCommitIsFencedAfterEvictionAndAfterTheIdIsUsedAgain() {
+    TxnCommand savepoint = transact("job-0-0");
+    IntStream.range(1, 1_000).forEach(i -> transact("job-0-" + i));
+    assertThat(log).contains(new TxnRecord.Forgotten("job-0-0"));
+
+    assertThat(errorOf(savepoint)).isEqualTo(WireError.PRODUCER_FENCED);
+    transact("job-0-0");
+    assertThat(errorOf(savepoint)).isEqualTo(WireError.PRODUCER_FENCED);
+  }
+
+  @Test
+  void timedOutTransactionOutlivesAbandonedIdsOfItsApplication() {
+    var producer = init("job-0-0").producer();
+    execute(new TxnCommand.Add("job-0-0", producer, Set.of(new NamedPartition("t", 0)), (short) 2));
+    now = new Moment(NOW.nowMs() + 100_000, NOW.wallMs() + 100_000);
+    var aborted = shard.tick(now).effects().getFirst().producer();
+    shard.decide(1, new TxnCommand.MarkersWritten("job-0-0", aborted), now);
+    now = new Moment(now.nowMs(), now.wallMs() + TxnAdmission.REUSED_IDLE_MS);
+
+    IntStream.range(1, 1_000).forEach(i -> transact("job-0-" + i));
+
+    assertThat(errorOf(new TxnCommand.End("job-0-0", producer, true, true, OptionalLong.empty())))
+        .isEqualTo(TxnResponse.TIMED_OUT);
   }
 
   @Test

@@ -262,7 +262,7 @@ class TxnShardTest {
     failOver();
 
     assertThat(add(old, version2 ? 2 : 0, A)).isEqualTo(WireError.INVALID_PRODUCER_ID_MAPPING);
-    assertThat(end(old, true, version2).error()).isEqualTo(WireError.INVALID_PRODUCER_ID_MAPPING);
+    assertThat(end(old, true, version2).error()).isEqualTo(WireError.PRODUCER_FENCED);
     assertThat(producerResult(execute(init(Optional.of(old)))).error())
         .isEqualTo(WireError.PRODUCER_FENCED);
     assertThat(
@@ -390,9 +390,9 @@ class TxnShardTest {
     var unknownProducer = new ProducerRef(9, producer.epoch());
     assertThat(add(unknownProducer, 2, A)).isEqualTo(WireError.INVALID_PRODUCER_ID_MAPPING);
     assertThat(add(after(producer, 1), 2, A)).isEqualTo(WireError.PRODUCER_FENCED);
-    assertThat(end(unknownProducer, true, true).error())
-        .isEqualTo(WireError.INVALID_PRODUCER_ID_MAPPING);
-    assertThat(end(unknownProducer, true, false).error())
+    assertThat(end(unknownProducer, true, true).error()).isEqualTo(WireError.PRODUCER_FENCED);
+    assertThat(end(unknownProducer, true, false).error()).isEqualTo(WireError.PRODUCER_FENCED);
+    assertThat(end(unknownProducer, false, true).error())
         .isEqualTo(WireError.INVALID_PRODUCER_ID_MAPPING);
     assertThat(end(after(producer, 1), true, false).error()).isEqualTo(WireError.PRODUCER_FENCED);
     assertThat(end(after(producer, 1), true, true).error()).isEqualTo(WireError.PRODUCER_FENCED);
@@ -401,7 +401,7 @@ class TxnShardTest {
                     execute(
                         new TxnCommand.End("unknown", producer, true, true, OptionalLong.empty())))
                 .error())
-        .isEqualTo(WireError.INVALID_PRODUCER_ID_MAPPING);
+        .isEqualTo(WireError.PRODUCER_FENCED);
   }
 
   @Test
@@ -561,7 +561,7 @@ class TxnShardTest {
     assertThat(described().producer()).isEqualTo(next);
     assertThat(end(producer, true, true).producer()).isEqualTo(next);
     assertThat(add(next, 2, A)).isEqualTo(WireError.NONE);
-    assertThat(end(producer, true, true).error()).isEqualTo(WireError.INVALID_PRODUCER_ID_MAPPING);
+    assertThat(end(producer, true, true).error()).isEqualTo(WireError.PRODUCER_FENCED);
   }
 
   @Test

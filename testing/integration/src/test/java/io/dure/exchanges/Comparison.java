@@ -39,8 +39,10 @@ public record Comparison(
       Map<RequestKey, String> recorded, Map<RequestKey, String> ours, Recording onPurpose)
       throws IOException {
     Map<RequestKey, String> theirs = SharedResponses.unfold(recorded, ours.keySet());
-    Map<RequestKey, String> intentions =
-        SharedResponses.unfold(onPurpose.responses(), ours.keySet());
+    // A shared intention does not apply to a user whom the recording lists separately.
+    var sharing = new LinkedHashSet<>(ours.keySet());
+    sharing.removeAll(recorded.keySet());
+    Map<RequestKey, String> intentions = SharedResponses.unfold(onPurpose.responses(), sharing);
     List<String> different = new ArrayList<>();
     List<String> wordings = new ArrayList<>();
     int intended = 0;

@@ -6,6 +6,7 @@ import io.dure.acceptance.Child;
 import io.dure.acceptance.Clients;
 import io.dure.acceptance.Scenario;
 import io.dure.acceptance.ScenarioContext;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -13,12 +14,13 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * Registers more transactional IDs than a broker can hold, while a Flink job is down. The job then
- * recovers, for which it commits its latest transactions again.
+ * Registers more transactional IDs of a Flink job than a broker can hold, while the job is down. It
+ * then recovers from its checkpoint, for which it commits transactions again whose IDs are evicted.
  */
 public final class AbandonedIdsScenario implements Scenario {
   private static final int IDS = 70_000;
   private static final int IDS_IN_FLIGHT = 20;
+  private static final int JOB_SUBTASKS = 2;
 
   @Override
   public String name() {
@@ -27,7 +29,7 @@ public final class AbandonedIdsScenario implements Scenario {
 
   @Override
   public String description() {
-    return "Flink recovers after another job has filled the budget for transactional IDs";
+    return "Flink recovers from a checkpoint whose transactional IDs were evicted";
   }
 
   @Override
@@ -52,7 +54,8 @@ public final class AbandonedIdsScenario implements Scenario {
     for (int first = 0; first < IDS; first += IDS_IN_FLIGHT) {
       var calls =
           IntStream.range(first, first + IDS_IN_FLIGHT)
-              .mapToObj(i -> admin.fenceProducers(List.of("other-job-" + i % 8 + "-" + i / 8)))
+              .mapToObj(i ->
+                  admin.fenceProducers(List.of("flink-" + (JOB_SUBTASKS + i % 8) + "-" + i / 8)))
               .toList();
       for (var call : calls) {
         call.all().get();
@@ -66,11 +69,16 @@ public final class AbandonedIdsScenario implements Scenario {
             context,
             "doctor",
             List.of(System.getenv("DURE_HOME") + "/dure", "doctor", "-b", bootstrap));
-    checks.check(findings.contains("other-job-*"), "doctor names the application", findings);
+    checks.check(findings.contains("flink-*"), "doctor names the application", findings);
 
     input.write(500);
     new Output(context, bootstrap, "flink", programs.flink(Input.TOPIC, "flink", 900_000, 0))
         .checkExactlyOnce(input.count());
+    checks.check(
+        Files.readString(context.directory().resolve("flink.err"))
+            .contains("ProducerFencedException"),
+        "the job has repeated a commit with an evicted ID",
+        "");
     quiet.beginTransaction();
     quiet.send(new ProducerRecord<>("quiet", "0")).get();
     quiet.commitTransaction();

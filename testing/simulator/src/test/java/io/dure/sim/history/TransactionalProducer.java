@@ -136,7 +136,7 @@ final class TransactionalProducer implements Producer {
           Errors.INVALID_TXN_STATE);
     }
     if (ids.mayHaveExpired(producer.transactionalId())) {
-      errors.add(Errors.INVALID_PRODUCER_ID_MAPPING);
+      Collections.addAll(errors, Errors.INVALID_PRODUCER_ID_MAPPING, Errors.PRODUCER_FENCED);
     }
     return errors;
   }

@@ -282,7 +282,8 @@ final class TxnProducer {
     String why = request + ": " + error;
     if (world.fillsCoordinator()
         && (error == WireError.POLICY_VIOLATION
-            || error == WireError.INVALID_PRODUCER_ID_MAPPING)) {
+            || error == WireError.INVALID_PRODUCER_ID_MAPPING
+            || (error == WireError.PRODUCER_FENCED && request.equals("end")))) {
       stop();
       return;
     }
