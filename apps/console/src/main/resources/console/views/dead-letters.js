@@ -16,7 +16,7 @@ addWords({
     dl_redrive: 'Redrive',
     dl_all: 'All dead letters of this group in {topic}',
     dl_notopic:
-      'The group has no dead-letter topic, so failed records are skipped. To keep them, set errors.deadletterqueue.topic.name on the group.',
+      'The group has no dead-letter topic, so dead records are skipped. To keep them, set errors.deadletterqueue.topic.name on the group.',
     dl_denied: 'You do not have permission to read the dead-letter topic {topic}.',
     dl_gone: 'Source deleted',
     dl_none: 'No dead letters.',

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param lag the offsets that are not completed, in the partitions whose lag is known
  * @param waiting the records that can be delivered now, or have not been examined yet
  * @param archiving the records whose dead letters are not committed yet
- * @param failed the total number of records that were rejected or reached the delivery limit
+ * @param failed the total number of records that were rejected or archived at the delivery limit
  * @param dead the records that are dead now; {@code failed} where these are not tracked yet
  * @param deleted the total number of offsets that were deleted before they were completed
  * @param unmeasured the number of partitions whose leader did not respond

@@ -96,7 +96,8 @@ public final class ShareGroupKeys {
       declare("share.retry.delay.ms", DELAY, "0")
           .text(
               "The time that a record waits after it is released or its lock expires. The delay"
-                  + " doubles with each further attempt. Must not exceed"
+                  + " doubles with each further attempt. With 0, only the retries beyond the"
+                  + " delivery limit wait, beginning with 1 s. Must not exceed"
                   + " share.retry.delay.max.ms.");
   public static final Setting<Long> RETRY_DELAY_MAX_MS =
       declare("share.retry.delay.max.ms", DELAY, "900000")
@@ -163,6 +164,11 @@ public final class ShareGroupKeys {
         ("Invalid value `%s` for configuration %s. The value must be either 'earliest', 'latest'"
                 + " or of the format 'by_duration:<PnDTnHnMn.nS>'.")
             .formatted(value, OFFSET_RESET_KEY));
+  }
+
+  /** Returns the dead-letter topic of a group with these overrides. */
+  public static Optional<String> deadLetterTopic(Map<String, String> own) {
+    return DEAD_LETTER_TOPIC.in(own).filter(name -> !name.isEmpty());
   }
 
   /** Returns the duration in a value of {@link #OFFSET_RESET}; empty if it has no valid one. */

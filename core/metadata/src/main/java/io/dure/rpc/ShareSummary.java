@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param delayed the pending records that wait for a retry or for their delivery time
  * @param archiving the pending records whose dead letters are not committed yet
  * @param nextDueMs the wall-clock time at which the next delayed record is due
- * @param failed the total number of records that were rejected or reached the delivery limit
+ * @param failed the total number of records that were rejected or archived at the delivery limit
  * @param deleted the total number of offsets that were deleted from the log before they were
  *     acknowledged or archived
  * @param dead the records in the log that have failed and have not been redriven, as far as known

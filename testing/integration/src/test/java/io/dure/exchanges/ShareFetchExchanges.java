@@ -42,6 +42,8 @@ final class ShareFetchExchanges {
     Coordinators.await(exchange);
     ShareConfigExchanges.setForGroup(
         exchange, WITHOUT_RENEWAL, "share.renew.acknowledge.enable", "false");
+    // Dure archives a record without a dead-letter topic only at a limit of the group's own.
+    ShareConfigExchanges.setForGroup(exchange, "limit-2", "share.delivery.count.limit", "5");
     exchange.topic(TOPIC, 1, "retention.ms=-1"); // retention would delete the old records
     for (int batch = 0; batch < 3; batch++) {
       Topics.write(exchange, TOPIC, 0, Batch.of(4).records());

@@ -171,7 +171,7 @@ final class QueueDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
       String command =
           queue.report().deadLetterTopic().isPresent()
               ? "To list the dead letters: %s queue dead %s%s"
-              : "Failed records are skipped. To keep dead letters: %s queue create %s%s";
+              : "Dead records are skipped. To keep dead letters: %s queue create %s%s";
       output.line(
           command.formatted(DURE, cluster.selectionOptions(), CommandWords.last(queue.id())));
     }

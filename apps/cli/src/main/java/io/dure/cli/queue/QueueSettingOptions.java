@@ -73,7 +73,9 @@ final class QueueSettingOptions {
 
   @Option(
       names = "--no-dead-letters",
-      description = "Skip failed records without writing dead letters.")
+      description =
+          "Write no dead letters. A failing record is retried until it succeeds, or skipped at"
+              + " the --delivery-limit.")
   boolean noDeadLetters;
 
   /**

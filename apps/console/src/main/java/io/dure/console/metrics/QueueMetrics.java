@@ -79,7 +79,7 @@ final class QueueMetrics {
     }
     page.counters(
         "dure_queue_failed_records",
-        "Records that were rejected or reached the delivery limit",
+        "Records that were rejected or archived at the delivery limit",
         "group",
         failed);
     page.counters(

@@ -1,6 +1,7 @@
 package io.dure.share.core;
 
 import io.dure.share.core.PendingRecord.Flag;
+import io.dure.text.ProgramName;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,6 +83,25 @@ public final class RecordRemedies {
       standing = offset < window.logStart() ? Standing.DELETED : Standing.NOT_READ;
     }
     return Entry.of(offset, standing);
+  }
+
+  /**
+   * Describes a record that is retried beyond the delivery limit, with the remedy. To be cheap, it
+   * examines only the oldest pending record and the one that has failed last.
+   */
+  Optional<String> failingRecord(Optional<Long> lastFailing) {
+    if (core.settings().isLimitFinal() || records.counts.pending == 0) {
+      return Optional.empty();
+    }
+    return describe(List.of(window.start(), lastFailing.orElse(window.start()))).stream()
+        .filter(it -> it.standing() != Standing.ARCHIVING)
+        .filter(it -> core.settings().isBeyondLimit(it.failures()))
+        .findFirst()
+        .map(it ->
+            ("The record at offset %d has failed %d times, and is retried until it succeeds."
+                    + " Repair its workers, skip it with %s queue skip, or give the group a"
+                    + " dead-letter topic with %3$s queue create.")
+                .formatted(it.offset(), it.failures(), ProgramName.DURE));
   }
 
   /** Returns the value by which key order identifies a key. */

@@ -45,11 +45,13 @@ public record ShareDefaults(Map<String, String> startup) {
   /** Returns the effective settings of a group. */
   public ShareSettings forGroup(ClusterImage image, String groupId) {
     Map<String, String> own = image.configs().of(ConfigResource.group(groupId));
+    Optional<String> deadLetterTopic = ShareGroupKeys.deadLetterTopic(own);
     return new ShareSettings(
         ShareGroupKeys.SESSION_TIMEOUT_MS.get(own, startup),
         ShareGroupKeys.HEARTBEAT_INTERVAL_MS.get(own, startup),
         ShareGroupKeys.LOCK_DURATION_MS.get(own, startup),
         ShareGroupKeys.DELIVERY_LIMIT.get(own, startup),
+        deadLetterTopic.isPresent() || ShareGroupKeys.DELIVERY_LIMIT.setting().in(own).isPresent(),
         ShareGroupKeys.MAX_LOCKS.get(own, startup),
         ShareGroupKeys.RENEWAL.get(own),
         ShareGroupKeys.ISOLATION_LEVEL.get(own).equals(ShareGroupKeys.READ_COMMITTED),
@@ -57,7 +59,7 @@ public record ShareDefaults(Map<String, String> startup) {
         ShareGroupKeys.RETRY_DELAY_MS.get(own),
         ShareGroupKeys.RETRY_DELAY_MAX_MS.get(own),
         ShareGroupKeys.ORDERING.get(own).equals(ShareGroupKeys.BY_KEY),
-        ShareGroupKeys.DEAD_LETTER_TOPIC.in(own).filter(name -> !name.isEmpty()),
+        deadLetterTopic,
         ShareGroupKeys.DEAD_LETTER_COPY.get(own),
         FeatureLevel.RELEASE_0_2.isReached(image));
   }

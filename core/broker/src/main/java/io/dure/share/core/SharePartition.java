@@ -25,10 +25,13 @@ public final class SharePartition {
   private final Window window;
   private final PendingRecords records;
   private final Locks locks;
+  private final DeliveryOrder order;
   private ShareSettings settings;
   private long failed;
-  private long lapOffset;
-  private long lapEnd;
+
+  /** The record that most recently failed beyond the delivery limit. */
+  private Optional<Long> lastFailing = Optional.empty();
+
   private long incomplete;
   private boolean hasDelivered;
   private boolean storesKnownRecords;
@@ -53,6 +56,7 @@ public final class SharePartition {
     this.records = PageCodec.decode(summary, pages);
     this.window = new Window(summary, records, settings.keyOrder(), seed);
     this.locks = new Locks(records);
+    this.order = new DeliveryOrder(window);
     this.failed = summary.failed();
     this.incomplete = summary.incomplete();
     this.deadFrom = summary.deadFrom();
@@ -152,6 +156,9 @@ public final class SharePartition {
    * no record is available.
    */
   public boolean needsRecords(int maxRecords) {
+    if (order.awaitsNewRecords()) {
+      return freeLocks() > 0;
+    }
     StateCounts counts = records.counts;
     return settings.keyOrder()
         ? freeLocks() > 0 && (counts.available == 0 || counts.tracked() < settings.maxLocks())
@@ -172,22 +179,9 @@ public final class SharePartition {
       limit = Math.min(limit, Math.ceilDiv(keys, members));
     }
     boolean completesBatch = !isExact && !settings.keyOrder();
+    long from = order.start(settings.maxLocks());
     return new Selection(
-        window, lapStart(), settings.deliveryLimit(), limit, completesBatch, rangeRecords);
-  }
-
-  /**
-   * Lower offsets go first, but records that keep becoming due would then starve the higher ones.
-   * While many are delayed, deliveries therefore go in laps through the scanned offsets.
-   */
-  private long lapStart() {
-    boolean hasDelays = window.delayedRecords() >= settings.maxLocks();
-    PendingRecord next = hasDelays ? records.nextAvailable(lapOffset) : null;
-    if (next == null || next.offset() >= lapEnd) {
-      lapOffset = 0;
-      lapEnd = window.end();
-    }
-    return lapOffset;
+        window, from, settings.deliveryLimit(), limit, completesBatch, rangeRecords);
   }
 
   /** Locks the records of a selection that is not empty. */
@@ -198,7 +192,8 @@ public final class SharePartition {
       record.setLastDeliverySize(selection.records.size());
     }
     hasDelivered = true;
-    lapOffset = selection.records.getLast().offset() + 1;
+    PendingRecord last = selection.records.getLast();
+    order.onDelivered(last.offset(), settings.isBeyondLimit(last.failures()));
     return lock(memberId, selection.records, selection.isIsolating(), now);
   }
 
@@ -268,9 +263,14 @@ public final class SharePartition {
     return Optional.empty();
   }
 
-  /** Makes the records of a member that has gone available without a delay. */
-  public void release(String memberId) {
-    locks.heldBy(memberId).forEach(record -> fail(record, 0, false));
+  /**
+   * Makes the records of a member that has gone available. They wait only beyond the delivery
+   * limit, because a record that ends its worker would otherwise do so without a pause.
+   */
+  public void release(String memberId, Moment now) {
+    for (PendingRecord record : locks.heldBy(memberId)) {
+      fail(record, settings.isBeyondLimit(record.failures() + 1) ? retryMs(record, now) : 0, false);
+    }
   }
 
   /** Rounds up by at most a thousandth of the delay, so that records share their stored times. */
@@ -285,12 +285,14 @@ public final class SharePartition {
       return;
     }
     record.set(PendingRecord.Flag.UNANSWERED, !isAnswered);
-    if (record.failures() >= settings.deliveryLimit()) {
+    if (settings.isBeyondLimit(record.failures())) {
+      lastFailing = Optional.of(record.offset());
+    } else if (record.failures() >= settings.deliveryLimit()) {
       archive(record, RecordState.EXHAUSTED);
-    } else {
-      record.setDueMs(dueMs);
-      window.requeue(record);
+      return;
     }
+    record.setDueMs(dueMs);
+    window.requeue(record);
   }
 
   /** Ends a delivery. Returns false for a transaction marker, which is complete in any case. */
@@ -431,7 +433,11 @@ public final class SharePartition {
   }
 
   public ShareStatus status(Moment now, Optional<String> problem) {
-    return new ShareStatus(summary(), window.blockedRecords(), locks.holders(now.nowMs()), problem);
+    return new ShareStatus(
+        summary(),
+        window.blockedRecords(),
+        locks.holders(now.nowMs()),
+        problem.or(() -> remedies().failingRecord(lastFailing)));
   }
 
   public int pendingRecords() {

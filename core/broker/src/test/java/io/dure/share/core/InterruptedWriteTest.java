@@ -75,7 +75,7 @@ class InterruptedWriteTest {
     List<Long> acquired = queue.acquire("a", random.nextInt(1, 900));
     List<Long> accepted = acquired.stream().filter(_ -> random.nextDouble() < share).toList();
     assertThat(queue.acknowledge("a", ACCEPT, accepted)).isEmpty();
-    queue.core.release("a");
+    queue.core.release("a", queue.now());
     if (random.nextInt(3) == 0) {
       queue.core.redrive(random.longs(900, 0, queue.log.size() + 1).boxed().toList());
     }

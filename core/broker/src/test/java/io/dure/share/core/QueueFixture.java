@@ -44,6 +44,7 @@ final class QueueFixture {
         5_000,
         LOCK_MS,
         deliveryLimit,
+        true,
         maxLocks,
         true,
         false,
@@ -57,21 +58,26 @@ final class QueueFixture {
   }
 
   static ShareSettings beforeUpgrade(ShareSettings it) {
+    return changed(it, it.keyOrder(), false);
+  }
+
+  static ShareSettings changed(ShareSettings it, boolean keyOrder, boolean isUpgraded) {
     return new ShareSettings(
         it.sessionTimeoutMs(),
         it.heartbeatIntervalMs(),
         it.lockMs(),
         it.deliveryLimit(),
+        it.isLimitFinal(),
         it.maxLocks(),
         it.allowsRenewal(),
         it.readCommitted(),
         it.offsetReset(),
         it.retryDelayMs(),
         it.retryDelayMaxMs(),
-        it.keyOrder(),
+        keyOrder,
         it.deadLetterTopic(),
         it.copiesRecord(),
-        false);
+        isUpgraded);
   }
 
   Moment now() {

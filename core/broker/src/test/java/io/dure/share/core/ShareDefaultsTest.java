@@ -31,6 +31,7 @@ class ShareDefaultsTest {
                 5_000,
                 30_000,
                 5,
+                false,
                 2_000,
                 true,
                 false,
@@ -68,6 +69,7 @@ class ShareDefaultsTest {
                 6_000,
                 20_000,
                 3,
+                true,
                 150,
                 false,
                 true,
@@ -85,6 +87,24 @@ class ShareDefaultsTest {
     store("errors.deadletterqueue.topic.name", "");
 
     assertThat(settings().deadLetterTopic()).isEmpty();
+    assertThat(settings().isLimitFinal()).isFalse();
+  }
+
+  @Test
+  void deadLetterTopicMakesTheLimitFinal() {
+    store("errors.deadletterqueue.topic.name", "dlq.a");
+
+    assertThat(settings().isLimitFinal()).isTrue();
+  }
+
+  @Test
+  void onlyTheGroupsOwnLimitIsFinal() {
+    var brokers = new ShareDefaults(Map.of("group.share.delivery.count.limit", "10"));
+    assertThat(brokers.forGroup(cluster.image, "g").isLimitFinal()).isFalse();
+
+    store("share.delivery.count.limit", "5");
+
+    assertThat(settings().isLimitFinal()).isTrue();
   }
 
   @Test
@@ -105,6 +125,8 @@ class ShareDefaultsTest {
 
   @Test
   void retryDelayDoesNotOverflowAtAnyDeliveryCount() {
+    assertThat(settings().retryDelayMs(1_023)).as("beyond the limit").isEqualTo(900_000);
+    store("share.delivery.count.limit", "1000");
     for (int failures = 1; failures <= 1_000; failures++) {
       assertThat(settings().retryDelayMs(failures)).as("without a delay").isZero();
     }

@@ -61,7 +61,7 @@ class SharePartitionMemoryTest {
           "a",
           Acknowledgement.Type.ACCEPT,
           held.stream().filter(_ -> random.nextInt(9) > 0).toList());
-      queue.core.release("a");
+      queue.core.release("a", queue.now());
       queue.store();
       assertThat(queue.core.sizeBytes()).isLessThanOrEqualTo(reserved);
 

@@ -73,7 +73,7 @@ class SharePartitionTest {
     assertThat(queue.acquire("a", 9)).containsExactly(0L, 1L, 2L);
     queue.acknowledge("a", GAP, List.of(0L));
     queue.acknowledge("a", REJECT, List.of(1L));
-    queue.core.release("a");
+    queue.core.release("a", queue.now());
     assertThat(queue.core.summary()).isEqualTo(ShareSummary.at(3).withDead(0, 0, 0));
   }
 
@@ -109,7 +109,7 @@ class SharePartitionTest {
     List<Integer> sizes = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       sizes.add(queue.acquire("a", 16).size());
-      queue.core.release("a");
+      queue.core.release("a", queue.now());
     }
     assertThat(sizes).containsExactly(16, 16, 16, 8, 1);
     assertThat(queue.core.summary().failed()).isEqualTo(1);
@@ -143,7 +143,7 @@ class SharePartitionTest {
     }
     queue.failOver();
     assertThat(queue.acquire("a", 16)).hasSize(16);
-    queue.core.release("a");
+    queue.core.release("a", queue.now());
     queue.failOver();
     assertThat(queue.acquire("a", 16)).hasSize(4);
   }
@@ -175,7 +175,7 @@ class SharePartitionTest {
     for (int i = 0; i < 3; i++) {
       queue.acquire("a", 1);
       assertThat(queue.core.isolatedMembers(queue.nowMs)).isEmpty();
-      queue.core.release("a");
+      queue.core.release("a", queue.now());
     }
     queue.acquire("a", 1);
     queue.advance(1_000);
@@ -240,7 +240,7 @@ class SharePartitionTest {
   void recordsOfAMemberThatHasGoneAreAvailableWithoutTheRetryDelay() {
     QueueFixture queue = ordered("-");
     queue.acquire("a", 1);
-    queue.core.release("a");
+    queue.core.release("a", queue.now());
     assertThat(queue.acquireRanges("b", 1, 1)).containsExactly(new AcquiredRange(0, 0, 2));
   }
 

@@ -21,6 +21,7 @@ import java.util.TreeMap;
  */
 public record CopiedGroupSettings(String group, String prefix, Map<String, String> values) {
   private static final String DEAD_LETTERS = "errors.deadletterqueue.";
+  private static final String LIMIT = ShareGroupKeys.DELIVERY_LIMIT.setting().key();
 
   public static CopiedGroupSettings of(Source.Group group, Map<String, Source.SettingValue> all) {
     String prefix = group.type() + ".";
@@ -35,6 +36,12 @@ public record CopiedGroupSettings(String group, String prefix, Map<String, Strin
         values.put(key, it.value());
       }
     });
+    if (ShareGroupKeys.deadLetterTopic(values).isEmpty()
+        && all.containsKey(LIMIT)
+        && !all.get(LIMIT).overridden()) {
+      // As an override, the default of the source's brokers would make the group drop records.
+      values.remove(LIMIT);
+    }
     return new CopiedGroupSettings(group.id(), prefix, values);
   }
 
@@ -58,6 +65,11 @@ public record CopiedGroupSettings(String group, String prefix, Map<String, Strin
     Map<String, Optional<String>> changes = new TreeMap<>();
     overrides.keySet().forEach(key -> changes.put(key, Optional.empty()));
     values.forEach((key, value) -> changes.put(key, Optional.of(value)));
+    if (ShareGroupKeys.deadLetterTopic(values).isPresent()
+        && ShareGroupKeys.deadLetterTopic(overrides).isEmpty()) {
+      // Without its dead-letter topic, the limit would drop the records that the source keeps.
+      changes.put(LIMIT, Optional.empty());
+    }
     changes.keySet().removeIf(key -> !key.startsWith(prefix) || !GroupKeys.isCopied(key));
     changes
         .entrySet()

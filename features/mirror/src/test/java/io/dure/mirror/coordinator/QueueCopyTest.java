@@ -354,6 +354,7 @@ class QueueCopyTest {
   void settingsOfTheGroupsTypeFollowTheSource() {
     setHere("share.retry.delay.ms", "5");
     set(GROUP, "share.ordering", "key", true);
+    set(GROUP, "share.partition.max.record.locks", "800", false);
     set(GROUP, "share.delivery.count.limit", "8", false);
     set(GROUP, "share.record.lock.duration.ms", "30000", false);
     set(GROUP, "share.unknown", "1", false);
@@ -363,7 +364,7 @@ class QueueCopyTest {
     set("app", "share.delivery.count.limit", "8", false);
     node.loop.advance(ENOUGH_MS);
     assertThat(settings(GROUP))
-        .isEqualTo(Map.of("share.ordering", "key", "share.delivery.count.limit", "8"));
+        .isEqualTo(Map.of("share.ordering", "key", "share.partition.max.record.locks", "800"));
     assertThat(settings("app")).isEqualTo(Map.of("consumer.session.timeout.ms", "50000"));
     assertThat(node.status().problems()).isEmpty();
   }
@@ -396,12 +397,14 @@ class QueueCopyTest {
   void deadLetterTopicBlocksUntilAUserSetsIt() {
     set(GROUP, DEAD_LETTERS, "dlq.workers", true);
     set(GROUP, "errors.deadletterqueue.author", "User:admin at 127.0.0.1", true);
+    set(GROUP, "share.delivery.count.limit", "3", true);
     node.loop.advance(100);
     assertBlocked("dure config set group %s %s=dlq.workers".formatted(GROUP, DEAD_LETTERS));
     assertThat(settings(GROUP)).isEmpty();
     setHere(DEAD_LETTERS, "dlq.workers");
     assertPromoted();
-    assertThat(settings(GROUP)).isEqualTo(Map.of(DEAD_LETTERS, "dlq.workers"));
+    assertThat(settings(GROUP))
+        .isEqualTo(Map.of(DEAD_LETTERS, "dlq.workers", "share.delivery.count.limit", "3"));
   }
 
   @Test

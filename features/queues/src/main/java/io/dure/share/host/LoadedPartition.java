@@ -276,7 +276,7 @@ final class LoadedPartition {
   }
 
   void release(String memberId) {
-    core.release(memberId);
+    core.release(memberId, services.now());
     proceed();
   }
 

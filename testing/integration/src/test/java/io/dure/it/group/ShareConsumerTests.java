@@ -45,6 +45,22 @@ interface ShareConsumerTests {
   }
 
   @Test
+  default void recordOfGroupWithoutSettingsSurvivesTheDeliveryLimit() throws Exception {
+    try (var queue = new ShareQueue(bootstrap(), "outage")) {
+      queue.create();
+      queue.send("job");
+      var consumer = queue.consumer();
+
+      process(consumer, 5, _ -> RELEASE);
+
+      assertThat(queue.awaitStatus(it -> it.problem().isPresent()).problem().orElseThrow())
+          .contains("offset 0 has failed 5 times");
+      assertThat(accept(consumer, 1)).hasToString("[job#6]");
+      assertThat(queue.awaitCompleted(1).failed()).isZero();
+    }
+  }
+
+  @Test
   default void releasedRecordIsRetriedWithDelayAndThenDeadLettered() throws Exception {
     try (var queue = new ShareQueue(bootstrap(), "retried")) {
       queue.enableDeadLetters();

@@ -135,6 +135,7 @@ record Profile(
         /* keyOrder= */ rng.chance(500),
         /* lockMs= */ 1_000,
         /* deliveryLimit= */ 3,
+        /* isLimitFinal= */ true,
         /* maxLocks= */ 100,
         /* retryDelayMs= */ rng.pick(List.of(0L, 100L, 1_000L)),
         /* readCommitted= */ true,

@@ -38,7 +38,7 @@ final class CompletionRules {
         events.submitted(Acknowledgement.Type.ACCEPT),
         profile.hasDeadLetters()
             ? deadLetters.committedNs(id)
-            : events.failures(profile.deliveryLimit()));
+            : events.failures(profile.maxDeliveries()));
   }
 
   boolean mayBeCompleted(RecordId id, long atNs) {

@@ -80,7 +80,7 @@ record DeadSetRules(QueueProfile profile, History history, FaultyCluster cluster
   }
 
   private LongStream failuresNs(Events events) {
-    return events.failures(profile.deliveryLimit());
+    return events.failures(profile.maxDeliveries());
   }
 
   /** Returns the start of the last redrive that was confirmed before a time, or 0. */

@@ -51,7 +51,7 @@ final class DeliveryRules {
   private void checkCounts(RecordId id, Events events) {
     int acquisitions = 0;
     for (Delivery delivery : events.deliveries()) {
-      if (delivery.count() > Math.min(acquisitions + 1, profile.deliveryLimit())) {
+      if (delivery.count() > Math.min(acquisitions + 1, profile.maxDeliveries())) {
         throw violation(
             "the delivery count exceeds neither the deliveries nor the limit",
             id,
