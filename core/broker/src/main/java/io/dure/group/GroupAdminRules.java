@@ -113,8 +113,8 @@ final class GroupAdminRules {
     var records = new ArrayList<GroupRecord>();
     group
         .offsets()
-        .forEachPartition((topic, partition, _) ->
-            records.add(new GroupRecord.OffsetForgotten(group.id(), topic, partition)));
+        .forEachPartition(
+            (topic, partition, _) -> records.add(group.offsets().tombstone(topic, partition)));
     group
         .consumer()
         .ifPresent(g -> g.tombstones().forEach(r -> records.add(new GroupRecord.OfConsumer(r))));

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * first. A transaction that ends late therefore does not overwrite a later non-transactional
  * commit, and a log in which compaction has kept only the last record of each partition yields the
  * same state. Deleting a partition's offset also deletes its pending offsets.
+ *
+ * <p>Topics are identified by their storage names. For the same reason, a record replaces whatever
+ * has its key, even the offset of another topic, and a tombstone removes only that.
  */
 final class GroupOffsets {
   /**
@@ -25,7 +29,7 @@ final class GroupOffsets {
    *
    * @param order increases with each record, in log order
    */
-  private record OrderedOffset(long order, StoredOffset offset) {}
+  private record OrderedOffset(long order, StoredOffset offset, OffsetSlot slot) {}
 
   /** Offsets by topic and partition. A topic without offsets has no entry. */
   private final class OffsetMap {
@@ -42,7 +46,10 @@ final class GroupOffsets {
     }
 
     private long bytesOf(@Nullable OrderedOffset placed) {
-      return placed == null ? 0 : GroupSize.ofOffset(groupId, placed.offset().metadata());
+      return placed == null
+          ? 0
+          : GroupSize.ofOffset(groupId, placed.offset().metadata())
+              + GroupSize.ofSlot(placed.slot());
     }
 
     /** Returns an upper bound on the size that these offsets would add. */
@@ -70,9 +77,9 @@ final class GroupOffsets {
       return Optional.ofNullable(topics.getOrDefault(topic, Map.of()).get(partition));
     }
 
-    void remove(String topic, int partition) {
+    void remove(String topic, int partition, OffsetSlot slot) {
       Map<Integer, OrderedOffset> ofTopic = topics.get(topic);
-      if (ofTopic != null) {
+      if (ofTopic != null && get(topic, partition).filter(it -> it.slot.equals(slot)).isPresent()) {
         sizeBytes -= bytesOf(ofTopic.remove(partition));
         if (ofTopic.isEmpty()) {
           sizeBytes -= GroupSize.ofTopic(topic);
@@ -97,6 +104,9 @@ final class GroupOffsets {
 
   /** Allocated on the first write. */
   private Map<Long, OffsetMap> pending = Collections.emptyMap();
+
+  /** Includes the topics that have a {@link OffsetSlot.Named} slot. Usually empty. */
+  private Set<String> renamed = Collections.emptySet();
 
   GroupOffsets(String groupId) {
     this.groupId = groupId;
@@ -124,18 +134,33 @@ final class GroupOffsets {
         : its.growth(offsets);
   }
 
-  void store(long order, String topic, int partition, StoredOffset offset) {
-    committed.put(topic, partition, new OrderedOffset(order, offset));
+  void store(long order, GroupRecord.OffsetStored record) {
+    committed.put(record.topic(), record.partition(), place(order, record));
   }
 
   /** Stores a pending offset; {@link #complete} commits or drops it. */
-  void storePending(long order, long producerId, String topic, int partition, StoredOffset offset) {
+  void storePending(long order, long producerId, GroupRecord.OffsetStored record) {
+    OrderedOffset placed = place(order, record);
     if (pending.isEmpty()) {
       pending = new HashMap<>(2);
     }
     pending
         .computeIfAbsent(producerId, _ -> new OffsetMap())
-        .put(topic, partition, new OrderedOffset(order, offset));
+        .put(record.topic(), record.partition(), placed);
+  }
+
+  /** Takes the record's slot from any other topic. */
+  private OrderedOffset place(long order, GroupRecord.OffsetStored record) {
+    String topic = record.topic();
+    int partition = record.partition();
+    if (!slot(topic, partition).equals(Optional.of(record.slot()))) {
+      record.slot().nameInKey(topic).ifPresent(name -> forget(name, partition));
+      if (record.slot() instanceof OffsetSlot.Named) {
+        renamed = renamed.isEmpty() ? new HashSet<>(2) : renamed;
+        renamed.add(topic);
+      }
+    }
+    return new OrderedOffset(order, record.offset(), record.slot());
   }
 
   /** Ends the producer's transaction: commits its pending offsets, or drops them. */
@@ -147,10 +172,53 @@ final class GroupOffsets {
     }
   }
 
-  void forget(String topic, int partition) {
-    committed.remove(topic, partition);
-    pending.values().forEach(its -> its.remove(topic, partition));
+  /** Removes the offsets that have this topic name in Kafka's key. */
+  void forget(String name, int partition) {
+    candidates(name).forEach(topic -> remove(topic, partition, OffsetSlot.of(name, topic)));
+  }
+
+  /** Removes a partition's offsets if they are in the slot. */
+  void remove(String topic, int partition, OffsetSlot slot) {
+    committed.remove(topic, partition, slot);
+    pending.values().forEach(its -> its.remove(topic, partition, slot));
     pending.values().removeIf(its -> its.topics.isEmpty());
+    if (renamed.contains(topic) && maps().noneMatch(its -> its.topics.containsKey(topic))) {
+      renamed.remove(topic);
+    }
+  }
+
+  /** Returns the topics that may have this name in their keys. */
+  private List<String> candidates(String name) {
+    return Stream.concat(Stream.of(name), renamed.stream()).toList();
+  }
+
+  private Stream<OffsetMap> maps() {
+    return Stream.concat(Stream.of(committed), pending.values().stream());
+  }
+
+  /** Returns the slot of a partition's offsets, committed or pending. */
+  Optional<OffsetSlot> slot(String topic, int partition) {
+    return committed
+        .get(topic, partition)
+        .or(() -> maps().flatMap(its -> its.get(topic, partition).stream()).findAny())
+        .map(OrderedOffset::slot);
+  }
+
+  /** Returns whether another topic has the key that this slot would give the topic. */
+  boolean isTakenByOther(OffsetSlot slot, String topic, int partition) {
+    Optional<String> name = slot.nameInKey(topic);
+    return name.map(this::candidates).orElse(List.of()).stream()
+        .filter(other -> !other.equals(topic))
+        .anyMatch(other -> slot(other, partition).flatMap(it -> it.nameInKey(other)).equals(name));
+  }
+
+  /** Returns the record that deletes the offsets of a partition that {@link #has} some. */
+  GroupRecord tombstone(String topic, int partition) {
+    return slot(topic, partition)
+        .orElseThrow()
+        .nameInKey(topic)
+        .<GroupRecord>map(name -> new GroupRecord.OffsetForgotten(groupId, name, partition))
+        .orElseGet(() -> new GroupRecord.RetainedOffsetForgotten(groupId, topic, partition));
   }
 
   Optional<StoredOffset> get(String topic, int partition) {

@@ -52,7 +52,10 @@ public final class GroupPositions {
 
   private static boolean isPosition(GroupRecord record) {
     return switch (record) {
-      case GroupRecord.OffsetStored _, GroupRecord.OffsetPending _, GroupRecord.OffsetForgotten _ ->
+      case GroupRecord.OffsetStored _,
+          GroupRecord.OffsetPending _,
+          GroupRecord.OffsetForgotten _,
+          GroupRecord.RetainedOffsetForgotten _ ->
           true;
       case GroupRecord.OfShare(ShareRecord change) ->
           change instanceof ShareRecord.HeaderStored

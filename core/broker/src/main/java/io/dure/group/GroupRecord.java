@@ -12,8 +12,17 @@ import java.util.Optional;
 public sealed interface GroupRecord {
   String groupId();
 
-  record OffsetStored(String groupId, String topic, int partition, StoredOffset offset)
-      implements GroupRecord {}
+  /**
+   * @param topic the storage name
+   */
+  record OffsetStored(
+      String groupId, String topic, int partition, StoredOffset offset, OffsetSlot slot)
+      implements GroupRecord {
+    /** Creates the record for a key with the storage name. */
+    public OffsetStored(String groupId, String topic, int partition, StoredOffset offset) {
+      this(groupId, topic, partition, offset, OffsetSlot.OWN);
+    }
+  }
 
   /**
    * An offset in an open transaction. It takes effect when the transaction's commit marker is in
@@ -26,7 +35,20 @@ public sealed interface GroupRecord {
     }
   }
 
+  /**
+   * The tombstone for Kafka's key.
+   *
+   * @param topic the name in the key, which need not be a storage name
+   */
   record OffsetForgotten(String groupId, String topic, int partition) implements GroupRecord {}
+
+  /**
+   * The tombstone for {@link OffsetSlot#RETAINED}.
+   *
+   * @param topic the storage name
+   */
+  record RetainedOffsetForgotten(String groupId, String topic, int partition)
+      implements GroupRecord {}
 
   /**
    * A classic group after a rebalance: stable if it has members, empty otherwise.

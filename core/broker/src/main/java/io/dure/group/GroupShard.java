@@ -36,6 +36,7 @@ public final class GroupShard {
   private final JoinGroupRules joinGroupRules;
   private final SyncGroupRules syncGroupRules;
   private final LeaveGroupRules leaveGroupRules;
+  private final OffsetSlots slots;
   private final Offsets offsets;
   private final OffsetCopies offsetCopies;
   private final GroupAdminRules groupAdminRules;
@@ -67,8 +68,9 @@ public final class GroupShard {
     joinGroupRules = new JoinGroupRules(table, settings, rebalance, bridge);
     syncGroupRules = new SyncGroupRules(table, settings, rebalance);
     leaveGroupRules = new LeaveGroupRules(table, rebalance);
-    offsets = new Offsets(table, settings);
-    offsetCopies = new OffsetCopies(table, settings, offsets);
+    slots = new OffsetSlots(table);
+    offsets = new Offsets(table, settings, slots);
+    offsetCopies = new OffsetCopies(table, settings, offsets, slots);
     shares = new ShareBridge(table, settings);
     streams = new StreamsGroups(table, settings, memory);
     groupAdminRules = new GroupAdminRules(table, shares, streams);
@@ -102,6 +104,7 @@ public final class GroupShard {
     nextExpiryMs = now.nowMs() + settings.expiryCheckMs();
     memory.markLoaded();
     groupClusterView.update(image);
+    slots.onImage(image);
     streams.onImage(image);
     streams.onResume(decision);
     consumers.onResume(decision);
@@ -124,6 +127,7 @@ public final class GroupShard {
   public Decision<GroupRecord, GroupResponse, Void> onImage(ClusterImage image, Moment now) {
     var decision = new GroupDecisionBuilder(table, now);
     if (groupClusterView.update(image)) {
+      slots.onImage(image);
       shares.onImage(image);
       streams.onImage(image);
       consumers.onTopics();
@@ -232,6 +236,7 @@ public final class GroupShard {
     onTime(decision);
     consumers.refreshTopics(decision);
     abandonedGroups.check(decision);
+    slots.settle(decision);
     if (now.nowMs() >= nextExpiryMs) {
       nextExpiryMs = now.nowMs() + settings.expiryCheckMs();
       if (now.wallIsPlausible()) {

@@ -17,6 +17,7 @@ public final class GroupSize {
   private static final int PENDING_MEMBER_BYTES = 64;
   private static final int TOPIC_BYTES = 72;
   private static final int OFFSET_BYTES = 120;
+  private static final int SLOT_BYTES = 16;
 
   /** The size of the tables for one producer's pending offsets in a group. */
   static final int TRANSACTION_BYTES = 400;
@@ -59,6 +60,10 @@ public final class GroupSize {
   /** Returns the size of the offset table for one topic. */
   static long ofTopic(String topic) {
     return TOPIC_BYTES + HeapSize.of(topic);
+  }
+
+  static long ofSlot(OffsetSlot slot) {
+    return slot instanceof OffsetSlot.Named(String name) ? SLOT_BYTES + HeapSize.of(name) : 0;
   }
 
   static long ofOffset(String groupId, String metadata) {

@@ -91,20 +91,21 @@ public final class GroupTable {
     applied++;
     switch (record) {
       case GroupRecord.OffsetStored r ->
-          getOrCreate(r.groupId(), r.offset().commitMs())
-              .offsets()
-              .store(applied, r.topic(), r.partition(), r.offset());
+          getOrCreate(r.groupId(), r.offset().commitMs()).offsets().store(applied, r);
       case GroupRecord.OffsetPending r -> {
         GroupRecord.OffsetStored o = r.offset();
         getOrCreate(o.groupId(), o.offset().commitMs())
             .offsets()
-            .storePending(applied, r.producer().id(), o.topic(), o.partition(), o.offset());
+            .storePending(applied, r.producer().id(), o);
         groupsInTransactions
             .computeIfAbsent(r.producer().id(), _ -> new TreeSet<>())
             .add(o.groupId());
       }
       case GroupRecord.OffsetForgotten r ->
           find(r.groupId()).ifPresent(g -> g.offsets().forget(r.topic(), r.partition()));
+      case GroupRecord.RetainedOffsetForgotten r ->
+          find(r.groupId())
+              .ifPresent(g -> g.offsets().remove(r.topic(), r.partition(), OffsetSlot.RETAINED));
       case GroupRecord.GroupStored r -> getOrCreate(r.groupId(), r.settledMs()).restore(r);
       case GroupRecord.GroupForgotten r -> {
         Optional<Group> group = find(r.groupId());

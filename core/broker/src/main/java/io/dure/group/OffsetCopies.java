@@ -47,8 +47,10 @@ final class OffsetCopies {
   private final GroupTable table;
   private final GroupSettings settings;
   private final Offsets offsets;
+  private final OffsetSlots slots;
 
-  OffsetCopies(GroupTable table, GroupSettings settings, Offsets offsets) {
+  OffsetCopies(GroupTable table, GroupSettings settings, Offsets offsets, OffsetSlots slots) {
+    this.slots = slots;
     this.table = table;
     this.settings = settings;
     this.offsets = offsets;
@@ -102,7 +104,7 @@ final class OffsetCopies {
               .isPresent();
       if (isCopy && !copy.sealed().contains(key.topicId())) {
         decision.store(
-            new GroupRecord.OffsetForgotten(copy.groupId(), key.storageName(), key.partition()));
+            unused.orElseThrow().offsets().tombstone(key.storageName(), key.partition()));
       }
     }
   }
@@ -206,10 +208,9 @@ final class OffsetCopies {
       boolean isLocal = stored(group, key).filter(it -> it.copiedInStep().isEmpty()).isPresent();
       if (!offsets.isTooLong(offset)) {
         decision.store(
-            new GroupRecord.OffsetStored(
+            slots.record(
                 copy.groupId(),
-                key.storageName(),
-                key.partition(),
+                key,
                 new StoredOffset(
                     offset.offset(),
                     offset.leaderEpoch(),

@@ -36,7 +36,7 @@ final class OffsetExpiry {
             if (!group.offsets().hasPending(topic, partition)
                 && owner.filter(TopicImage::isDeleted).isEmpty()
                 && isExpired(group, read, name, offset, decision.wallMs())) {
-              gone.add(new GroupRecord.OffsetForgotten(group.id(), topic, partition));
+              gone.add(group.offsets().tombstone(topic, partition));
             }
           });
       gone.forEach(decision::store);

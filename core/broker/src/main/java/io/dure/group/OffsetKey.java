@@ -7,8 +7,8 @@ import io.dure.metadata.TopicImage;
  * The partition to which an offset belongs. The topic ID is {@link TopicId#ZERO} if the client did
  * not send it.
  *
- * @param storageName the name under which the offsets of the topic are stored. A deleted topic
- *     keeps it, so its offsets never apply to another topic and are in place when it is restored
+ * @param storageName identifies the topic among the offsets of a group. A deleted topic keeps it,
+ *     so its offsets never apply to another topic and are in place when it is restored
  */
 public record OffsetKey(String topic, TopicId topicId, int partition, String storageName) {
   /** Creates the key for a topic that is stored under its name. */

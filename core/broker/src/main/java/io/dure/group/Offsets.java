@@ -25,8 +25,10 @@ final class Offsets {
 
   private final GroupTable table;
   private final GroupSettings settings;
+  private final OffsetSlots slots;
 
-  Offsets(GroupTable table, GroupSettings settings) {
+  Offsets(GroupTable table, GroupSettings settings, OffsetSlots slots) {
+    this.slots = slots;
     this.table = table;
     this.settings = settings;
   }
@@ -46,7 +48,7 @@ final class Offsets {
         decision);
   }
 
-  private static GroupRecord stored(
+  private GroupRecord stored(
       GroupCommand.CommitOffsets commit,
       GroupCommand.OffsetToCommit o,
       GroupDecisionBuilder decision) {
@@ -55,19 +57,17 @@ final class Offsets {
     }
     // The record format holds either an expiry time or the leader epoch and topic ID.
     long expireMs = decision.wallMs() + commit.retentionMs();
-    return new GroupRecord.OffsetStored(
+    return slots.record(
         commit.groupId(),
-        o.key().storageName(),
-        o.key().partition(),
+        o.key(),
         new StoredOffset(o.offset(), -1, o.metadata(), decision.wallMs(), expireMs, TopicId.ZERO));
   }
 
-  private static GroupRecord.OffsetStored stored(
+  private GroupRecord.OffsetStored stored(
       String groupId, GroupCommand.OffsetToCommit o, GroupDecisionBuilder decision) {
-    return new GroupRecord.OffsetStored(
+    return slots.record(
         groupId,
-        o.key().storageName(),
-        o.key().partition(),
+        o.key(),
         new StoredOffset(
             o.offset(), o.leaderEpoch(), o.metadata(), decision.wallMs(), -1, o.key().topicId()));
   }
@@ -329,8 +329,7 @@ final class Offsets {
       boolean inUse =
           read.map(topics -> topics.contains(key.topic())).orElse(group.isConsumerGroup());
       if (!inUse && group.offsets().has(key.storageName(), key.partition())) {
-        decision.store(
-            new GroupRecord.OffsetForgotten(group.id(), key.storageName(), key.partition()));
+        decision.store(group.offsets().tombstone(key.storageName(), key.partition()));
       }
       errors.add(inUse ? WireError.GROUP_SUBSCRIBED_TO_TOPIC : WireError.NONE);
     }
@@ -346,7 +345,7 @@ final class Offsets {
           .offsets()
           .forEachPartition((topic, partition, offset) -> {
             if (command.existing().apply(topic).filter(offset::matchesTopic).isEmpty()) {
-              gone.add(new GroupRecord.OffsetForgotten(group.id(), topic, partition));
+              gone.add(group.offsets().tombstone(topic, partition));
             }
           });
       gone.forEach(decision::store);

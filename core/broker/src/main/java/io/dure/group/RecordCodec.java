@@ -25,33 +25,46 @@ import java.util.OptionalLong;
  *   offset value 1: offset, metadata, committed at, expires at
  *                3: offset, leader epoch, metadata, committed at
  *                4: the same with compact strings and, as tagged field 0, the topic ID;
- *                   Dure adds tagged field 10000, the step of the mirror that copied the offset
+ *                   Dure adds tagged fields: 10000, the step of the mirror that copied the offset;
+ *                   10001, the storage name if the key has another name; with that, 10002, expires at
+ *   offset key   10004: group, storage name, partition; see {@link OffsetSlot.Retained}
  *   group key    2: group
  *   group value  3: type, generation, protocol, leader, settled at, members
  * </pre>
  *
- * <p>Keys of version 3 and above belong to {@link ConsumerCodec}, {@link StreamsCodec} and {@link
- * ShareCodec}. This class writes offset values of version 1 (with an expiry), 3 and 4 (with a topic
- * ID) and group values of version 3, and reads all of Kafka's versions. A null value is a
- * tombstone.
+ * <p>The other keys belong to {@link ConsumerCodec}, {@link StreamsCodec} and {@link ShareCodec}.
+ * This class writes offset values of version 1 (with an expiry), 3 and 4 (with a topic ID) and
+ * group values of version 3, and reads all of Kafka's versions. A null value is a tombstone.
  */
 public final class RecordCodec {
   private static final short OFFSET_KEY_OLD = 0;
   private static final short OFFSET_KEY = 1;
   private static final short GROUP_KEY = 2;
+  private static final short RETAINED_OFFSET_KEY = 10_004;
   private static final int COMPACT_FROM = 4;
   private static final int TOPIC_ID_TAG = 0;
 
   /** Far above the tags that Kafka assigns. */
   private static final int COPIED_IN_STEP_TAG = 10_000;
 
+  private static final int STORAGE_NAME_TAG = 10_001;
+  private static final int EXPIRY_TAG = 10_002;
+
   private RecordCodec() {}
 
   public static byte[] key(GroupRecord record) {
     return switch (record) {
-      case GroupRecord.OffsetStored r -> offsetKey(r.groupId(), r.topic(), r.partition());
+      case GroupRecord.OffsetStored r ->
+          r.slot()
+              .nameInKey(r.topic())
+              .map(name -> offsetKey(OFFSET_KEY, r.groupId(), name, r.partition()))
+              .orElseGet(
+                  () -> offsetKey(RETAINED_OFFSET_KEY, r.groupId(), r.topic(), r.partition()));
       case GroupRecord.OffsetPending r -> key(r.offset());
-      case GroupRecord.OffsetForgotten r -> offsetKey(r.groupId(), r.topic(), r.partition());
+      case GroupRecord.OffsetForgotten r ->
+          offsetKey(OFFSET_KEY, r.groupId(), r.topic(), r.partition());
+      case GroupRecord.RetainedOffsetForgotten r ->
+          offsetKey(RETAINED_OFFSET_KEY, r.groupId(), r.topic(), r.partition());
       case GroupRecord.GroupStored r -> groupKey(r.groupId());
       case GroupRecord.GroupForgotten r -> groupKey(r.groupId());
       case GroupRecord.OfConsumer r -> ConsumerCodec.key(r.change());
@@ -63,13 +76,16 @@ public final class RecordCodec {
   /** Returns the record's value, or empty for a tombstone. */
   public static Optional<byte[]> value(GroupRecord record) {
     return switch (record) {
-      case GroupRecord.OffsetStored r -> Optional.of(offsetValue(r.offset()));
+      case GroupRecord.OffsetStored r -> Optional.of(offsetValue(r));
       case GroupRecord.OffsetPending r -> value(r.offset());
       case GroupRecord.GroupStored r -> Optional.of(groupValue(r));
       case GroupRecord.OfConsumer r -> ConsumerCodec.value(r.change());
       case GroupRecord.OfStreams r -> StreamsCodec.value(r.change());
       case GroupRecord.OfShare r -> ShareCodec.value(r.change());
-      case GroupRecord.OffsetForgotten _, GroupRecord.GroupForgotten _ -> Optional.empty();
+      case GroupRecord.OffsetForgotten _,
+          GroupRecord.RetainedOffsetForgotten _,
+          GroupRecord.GroupForgotten _ ->
+          Optional.empty();
     };
   }
 
@@ -79,6 +95,8 @@ public final class RecordCodec {
     return switch (in.int16()) {
       case OFFSET_KEY_OLD, OFFSET_KEY ->
           Optional.of(offsetRecord(in.string(), in.string(), in.int32(), value));
+      case RETAINED_OFFSET_KEY ->
+          Optional.of(retainedRecord(in.string(), in.string(), in.int32(), value));
       case GROUP_KEY -> Optional.of(groupRecord(in.string(), value));
       default ->
           ConsumerCodec.decode(key, value)
@@ -116,9 +134,9 @@ public final class RecordCodec {
     return bytes;
   }
 
-  private static byte[] offsetKey(String groupId, String topic, int partition) {
+  private static byte[] offsetKey(short version, String groupId, String topic, int partition) {
     return new FieldWriter()
-        .int16(OFFSET_KEY)
+        .int16(version)
         .string(groupId)
         .string(topic)
         .int32(partition)
@@ -129,8 +147,10 @@ public final class RecordCodec {
     return new FieldWriter().int16(GROUP_KEY).string(groupId).toArray();
   }
 
-  private static byte[] offsetValue(StoredOffset o) {
-    if (o.expireMs() >= 0) {
+  private static byte[] offsetValue(GroupRecord.OffsetStored record) {
+    StoredOffset o = record.offset();
+    boolean isNamed = record.slot() instanceof OffsetSlot.Named;
+    if (o.expireMs() >= 0 && !isNamed) {
       return new FieldWriter()
           .int16(1)
           .int64(o.offset())
@@ -139,7 +159,7 @@ public final class RecordCodec {
           .int64(o.expireMs())
           .toArray();
     }
-    if (o.topicId().equals(TopicId.ZERO)) {
+    if (o.topicId().equals(TopicId.ZERO) && !isNamed) {
       return new FieldWriter()
           .int16(3)
           .int64(o.offset())
@@ -155,13 +175,32 @@ public final class RecordCodec {
             .int32(o.leaderEpoch())
             .compactString(o.metadata())
             .int64(o.commitMs())
-            .varint(o.copiedInStep().isPresent() ? 2 : 1)
+            .varint(
+                1 + count(o.copiedInStep().isPresent()) + count(isNamed) + count(o.expireMs() >= 0))
             .varint(TOPIC_ID_TAG)
             .varint(16)
             .uuid(o.topicId().value());
     o.copiedInStep()
         .ifPresent(step -> out.varint(COPIED_IN_STEP_TAG).varint(Long.BYTES).int64(step));
+    if (isNamed) {
+      byte[] name = new FieldWriter().compactString(record.topic()).toArray();
+      out.varint(STORAGE_NAME_TAG).varint(name.length).raw(name);
+    }
+    if (o.expireMs() >= 0) {
+      out.varint(EXPIRY_TAG).varint(Long.BYTES).int64(o.expireMs());
+    }
     return out.toArray();
+  }
+
+  private static int count(boolean isPresent) {
+    return isPresent ? 1 : 0;
+  }
+
+  private static GroupRecord retainedRecord(
+      String groupId, String topic, int partition, Optional<byte[]> value) {
+    return offsetRecord(groupId, topic, partition, value) instanceof GroupRecord.OffsetStored it
+        ? new GroupRecord.OffsetStored(groupId, topic, partition, it.offset(), OffsetSlot.RETAINED)
+        : new GroupRecord.RetainedOffsetForgotten(groupId, topic, partition);
   }
 
   private static GroupRecord offsetRecord(
@@ -175,20 +214,16 @@ public final class RecordCodec {
     int leaderEpoch = version >= 3 ? in.int32() : -1;
     String metadata = version >= COMPACT_FROM ? in.compactString() : in.string();
     long commitMs = in.int64();
-    long expireMs = version == 1 ? in.int64() : -1;
     Tags tags = version >= COMPACT_FROM ? tags(in) : Tags.NONE;
+    long expireMs = version == 1 ? in.int64() : tags.expireMs();
+    String storageName = tags.storageName().orElse(topic);
     return new GroupRecord.OffsetStored(
         groupId,
-        topic,
+        storageName,
         partition,
         new StoredOffset(
-            offset,
-            leaderEpoch,
-            metadata,
-            commitMs,
-            expireMs,
-            tags.topicId(),
-            tags.copiedInStep()));
+            offset, leaderEpoch, metadata, commitMs, expireMs, tags.topicId(), tags.copiedInStep()),
+        OffsetSlot.of(topic, storageName));
   }
 
   private static byte[] groupValue(GroupRecord.GroupStored g) {
@@ -262,14 +297,17 @@ public final class RecordCodec {
   }
 
   /** The recognized tagged fields of a value. */
-  private record Tags(TopicId topicId, OptionalLong copiedInStep) {
-    static final Tags NONE = new Tags(TopicId.ZERO, OptionalLong.empty());
+  private record Tags(
+      TopicId topicId, OptionalLong copiedInStep, Optional<String> storageName, long expireMs) {
+    static final Tags NONE = new Tags(TopicId.ZERO, OptionalLong.empty(), Optional.empty(), -1);
   }
 
   /** Reads a section of tagged fields, skipping those that are not recognized. */
   private static Tags tags(FieldReader in) {
     TopicId id = TopicId.ZERO;
     OptionalLong step = OptionalLong.empty();
+    Optional<String> storageName = Optional.empty();
+    long expireMs = -1;
     int count = in.varint();
     for (int i = 0; i < count; i++) {
       int tag = in.varint();
@@ -278,11 +316,15 @@ public final class RecordCodec {
         id = new TopicId(in.uuid());
       } else if (tag == COPIED_IN_STEP_TAG && size == Long.BYTES) {
         step = OptionalLong.of(in.int64());
+      } else if (tag == STORAGE_NAME_TAG) {
+        storageName = Optional.of(in.compactString());
+      } else if (tag == EXPIRY_TAG && size == Long.BYTES) {
+        expireMs = in.int64();
       } else {
         in.skip(size);
       }
     }
-    return new Tags(id, step);
+    return new Tags(id, step, storageName, expireMs);
   }
 
   private static int checkVersion(short version) {

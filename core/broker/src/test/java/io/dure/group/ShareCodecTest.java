@@ -92,7 +92,7 @@ class ShareCodecTest {
 
   @Test
   void unknownTypeIsSkippedAndUnknownVersionIsMalformed() {
-    assertThat(RecordCodec.decode(bytes("2714"), Optional.empty())).isEmpty();
+    assertThat(RecordCodec.decode(bytes("2715"), Optional.empty())).isEmpty();
     assertThatThrownBy(() -> RecordCodec.decode(bytes("2710 0001 67"), Optional.of(bytes("0001"))))
         .isInstanceOf(MalformedData.class);
   }

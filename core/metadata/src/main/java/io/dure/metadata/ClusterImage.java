@@ -397,6 +397,23 @@ public final class ClusterImage {
     return !erased.isEmpty();
   }
 
+  /** Returns whether a topic of an earlier image has been deleted, restored or erased. */
+  public boolean hasChangedTopicNamesSince(ClusterImage before) {
+    List<TopicImage> changed = new ArrayList<>();
+    List<TopicImage> erased = new ArrayList<>();
+    topics.byId().diff(before.topics.byId(), new Collecting<>(changed, erased));
+    return !erased.isEmpty()
+        || changed.stream()
+            .anyMatch(now ->
+                before
+                    .topics
+                    .byId()
+                    .get(now.id())
+                    .filter(
+                        it -> it.isDeleted() != now.isDeleted() || !it.name().equals(now.name()))
+                    .isPresent());
+  }
+
   private record Collecting<V>(List<V> changed, List<V> gone) implements SortedTree.DiffVisitor<V> {
     @Override
     public void added(V now) {

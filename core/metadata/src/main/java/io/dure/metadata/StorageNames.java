@@ -28,6 +28,11 @@ public final class StorageNames {
         .orElseGet(() -> forNewTopic(image, name, TopicId.ZERO));
   }
 
+  /** Returns whether a storage name differs from every topic name. */
+  public static boolean isGenerated(String storageName) {
+    return storageName.contains(SEPARATOR);
+  }
+
   private static String generated(String name, TopicId id) {
     return name.substring(0, Math.min(name.length(), MAX_PREFIX))
         + SEPARATOR

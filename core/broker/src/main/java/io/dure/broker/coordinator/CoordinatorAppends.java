@@ -12,13 +12,19 @@ final class CoordinatorAppends {
 
   private CoordinatorAppends() {}
 
+  /**
+   * Divides records into batches. A tombstone stays with a value that directly precedes it, so that
+   * the two move a value to another key atomically.
+   */
   static List<List<KeyValue>> batches(List<KeyValue> records) {
     List<List<KeyValue>> batches = new ArrayList<>();
     List<KeyValue> batch = new ArrayList<>();
     int sizeBytes = 0;
     for (KeyValue entry : records) {
       int entryBytes = entry.key().length + entry.value().map(v -> v.length).orElse(0);
-      if (!batch.isEmpty() && sizeBytes + entryBytes > BATCH_BYTES) {
+      if (!batch.isEmpty()
+          && sizeBytes + entryBytes > BATCH_BYTES
+          && (entry.value().isPresent() || batch.getLast().value().isEmpty())) {
         batches.add(batch);
         batch = new ArrayList<>();
         sizeBytes = 0;

@@ -5,6 +5,7 @@ import static io.dure.text.Json.object;
 import io.dure.base.TopicId;
 import io.dure.codec.MalformedData;
 import io.dure.group.GroupRecord;
+import io.dure.group.OffsetSlot;
 import io.dure.group.RecordCodec;
 import io.dure.group.StoredOffset;
 import io.dure.group.consumer.ConsumerRecord;
@@ -49,9 +50,12 @@ public final class GroupRecordJson implements GroupRecordText {
 
   private static Shown shown(GroupRecord record) {
     return switch (record) {
-      case GroupRecord.OffsetStored it -> new Shown("offset", offset(it));
+      case GroupRecord.OffsetStored it ->
+          new Shown(
+              it.slot().equals(OffsetSlot.RETAINED) ? "retained_offset" : "offset", offset(it));
       case GroupRecord.OffsetPending it -> shown(it.offset());
       case GroupRecord.OffsetForgotten it -> new Shown("offset", it);
+      case GroupRecord.RetainedOffsetForgotten it -> new Shown("retained_offset", it);
       case GroupRecord.GroupStored _, GroupRecord.GroupForgotten _ ->
           new Shown("classic_group", record);
       case GroupRecord.OfConsumer it -> shown(it.change());
@@ -64,7 +68,7 @@ public final class GroupRecordJson implements GroupRecordText {
     StoredOffset stored = record.offset();
     return object(
         "groupId", record.groupId(),
-        "topic", record.topic(),
+        "topic", record.slot().nameInKey(record.topic()).orElse(record.topic()),
         "partition", record.partition(),
         "offset", stored.offset(),
         "leaderEpoch", stored.leaderEpoch(),

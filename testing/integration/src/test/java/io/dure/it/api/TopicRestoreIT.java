@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.dure.cli.client.DureAdmin;
+import io.dure.codec.FieldReader;
 import io.dure.it.fixture.ClusterFork;
 import io.dure.it.fixture.DureProcess;
 import io.dure.rpc.AdminRequest.ListDeletedTopics;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +20,7 @@ import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -26,6 +29,7 @@ import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
+import org.apache.kafka.common.serialization.ByteBufferDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
@@ -59,6 +63,7 @@ class TopicRestoreIT {
                 admin.describeTopics(TopicCollection.ofTopicIds(List.of(id))).allTopicIds().get())
             .hasCauseInstanceOf(UnknownTopicIdException.class);
         assertThat(offsets(admin)).isEmpty();
+        awaitMonitored(bootstrap, Map.of());
 
         create(admin);
         second.abortTransaction();
@@ -67,6 +72,7 @@ class TopicRestoreIT {
         first.send(new ProducerRecord<>("orders", "new")).get();
         first.sendOffsetsToTransaction(Map.of(ORDERS, new OffsetAndMetadata(7)), group("billing"));
         first.commitTransaction();
+        awaitMonitored(bootstrap, Map.of(ORDERS, 7L));
       }
       cluster.broker(1).kill();
       cluster.broker(1).restart();
@@ -87,6 +93,7 @@ class TopicRestoreIT {
             .untilAsserted(
                 () -> assertThat(offsets(admin)).isEqualTo(Map.of(RESTORED, 1L, ORDERS, 7L)));
       }
+      awaitMonitored(bootstrap, Map.of(RESTORED, 1L, ORDERS, 7L));
 
       assertThat(DureProcess.run(bootstrap, "", "topic", "delete", "orders-old", "--purge").out())
           .contains("erased orders-old");
@@ -128,6 +135,41 @@ class TopicRestoreIT {
         .get()
         .forEach((partition, offset) -> offsets.put(partition, offset.offset()));
     return offsets;
+  }
+
+  /** Waits until a lag monitor that reads {@code __consumer_offsets} finds these offsets. */
+  private static void awaitMonitored(String bootstrap, Map<TopicPartition, Long> expected) {
+    var bytes = new ByteBufferDeserializer();
+    Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap, "fetch.max.wait.ms", 50);
+    try (var consumer = new KafkaConsumer<>(settings, bytes, bytes)) {
+      List<TopicPartition> all =
+          consumer.partitionsFor("__consumer_offsets").stream()
+              .map(it -> new TopicPartition(it.topic(), it.partition()))
+              .toList();
+      consumer.assign(all);
+      consumer.seekToBeginning(all);
+      Map<TopicPartition, Long> offsets = new HashMap<>();
+      await()
+          .atMost(TIMEOUT)
+          .pollInSameThread()
+          .untilAsserted(() -> {
+            consumer.poll(Duration.ofMillis(100)).forEach(record -> monitor(record, offsets));
+            consumer
+                .endOffsets(all)
+                .forEach((it, end) -> assertThat(consumer.position(it)).isEqualTo(end));
+            assertThat(offsets).isEqualTo(expected);
+          });
+    }
+  }
+
+  private static void monitor(
+      ConsumerRecord<ByteBuffer, ByteBuffer> record, Map<TopicPartition, Long> offsets) {
+    var key = new FieldReader(record.key());
+    if (key.int16() == 1 && key.string().equals("billing")) {
+      offsets.compute(
+          new TopicPartition(key.string(), key.int32()),
+          (_, _) -> record.value() == null ? null : record.value().slice().getLong(Short.BYTES));
+    }
   }
 
   /** Reads with read_committed up to {@code end}, which an open transaction would prevent. */
