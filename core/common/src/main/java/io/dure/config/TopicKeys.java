@@ -241,13 +241,14 @@ public final class TopicKeys {
               "Hides a record from share consumers until the time in its dure-deliver-at header."
                   + " The topic must not be compacted.");
   public static final Setting<Long> SHARE_RETENTION_BYTES =
-      KEYS.topic("share.retention.bytes", int64(0), 0)
+      KEYS.topic("share.retention.bytes", int64(0), 1L << 30)
           .withoutSynonym()
           .with(MIRRORED_IF_SET)
           .requires(Feature.DURE_VERSION, 1)
           .text(
               "The partition size up to which retention spares records that a share group"
-                  + " has not completed.");
+                  + " has not completed. The default applies only while retention.ms, retention.bytes and"
+                  + " remote.storage.enable have their defaults; otherwise it is 0.");
   public static final Setting<Boolean> UNCLEAN_LEADER_ELECTION_ENABLE =
       KEYS.topic("unclean.leader.election.enable", BOOLEAN, "false")
           .synonym("unclean.leader.election.enable")

@@ -262,4 +262,20 @@ public final class TopicSettings {
     }
     return Optional.empty();
   }
+
+  /**
+   * Returns the partition size up to which retention spares the records that a queue has not
+   * completed. A retention that someone has chosen takes precedence over the default. So does
+   * tiered storage, which would spare completed records too.
+   */
+  public long sparedBytes() {
+    boolean hasChosenRetention =
+        overrides.containsKey(TopicKeys.RETENTION_MS.key())
+            || !get(TopicKeys.RETENTION_MS).equals(TopicKeys.RETENTION_MS.get(Map.of()))
+            || get(TopicKeys.RETENTION_BYTES) >= 0
+            || get(TopicKeys.REMOTE_STORAGE_ENABLE);
+    return hasChosenRetention && !overrides.containsKey(TopicKeys.SHARE_RETENTION_BYTES.key())
+        ? 0
+        : get(TopicKeys.SHARE_RETENTION_BYTES);
+  }
 }

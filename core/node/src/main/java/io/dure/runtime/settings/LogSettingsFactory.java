@@ -45,7 +45,7 @@ public final class LogSettingsFactory {
             ? new Retention(
                 topic.get(TopicKeys.RETENTION_MS),
                 topic.get(TopicKeys.RETENTION_BYTES),
-                topic.get(TopicKeys.SHARE_RETENTION_BYTES))
+                topic.sparedBytes())
             : Retention.FOREVER,
         new CompactionSettings(
             policies.contains("compact") && !topic.get(TopicKeys.REMOTE_STORAGE_ENABLE),

@@ -3,10 +3,10 @@ package io.dure.share.host;
 import io.dure.base.PartitionId;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.InternalTopics;
-import io.dure.config.TopicKeys;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.metadata.TopicSettings;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareRequest.ListStarts;
 import io.dure.runtime.loop.Loop;
@@ -99,7 +99,7 @@ public final class QueueRetention {
 
     private void finish() {
       for (TopicImage topic : image.topics()) {
-        if (isComplete && TopicKeys.SHARE_RETENTION_BYTES.get(topic.configs()) > 0) {
+        if (isComplete && TopicSettings.of(topic).sparedBytes() > 0) {
           for (PartitionId id : led(topic)) {
             long offset = completed.getOrDefault(id, Long.MAX_VALUE);
             withLog(id, log -> log.applyRetention(offset));

@@ -190,6 +190,21 @@ class LongJobsIT {
     }
   }
 
+  @Test
+  void defaultRetentionSparesOnlyUncompletedRecords() throws Exception {
+    long expiredMs = System.currentTimeMillis() - Duration.ofDays(8).toMillis();
+    try (var cluster = ClusterFork.start(1, directory, FREQUENT_CHECKS);
+        var queue = new ShareQueue(cluster.bootstrap(), "old")) {
+      queue.create();
+      dure(cluster, "queue create old --topic old");
+      queue.send(new ProducerRecord<>("old", 0, expiredMs, "k", "job"));
+      assertKept(queue, 0, 0);
+
+      dure(cluster, "consume old --queue old --to-end");
+      until("the deletion", () -> start(queue, 0) == 1);
+    }
+  }
+
   private static Map<String, String> spared(String bytes) {
     return Map.of("retention.ms", "1", "segment.bytes", "1048576", "share.retention.bytes", bytes);
   }

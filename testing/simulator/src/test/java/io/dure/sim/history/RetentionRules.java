@@ -195,7 +195,7 @@ final class RetentionRules {
 
   private static boolean mustDelete(View view, long ageMs, long laterBytes) {
     return view.deletes()
-        && laterBytes >= view.get(TopicKeys.SHARE_RETENTION_BYTES)
+        && laterBytes >= view.sparedBytes()
         && (exceeds(ageMs, view.get(TopicKeys.RETENTION_MS))
             || reaches(laterBytes, view.get(TopicKeys.RETENTION_BYTES)));
   }

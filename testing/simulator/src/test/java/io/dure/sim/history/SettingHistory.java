@@ -45,6 +45,16 @@ final class SettingHistory {
       return get(TopicKeys.REMOTE_STORAGE_ENABLE);
     }
 
+    /** A retention that is not the default ends the default of {@code share.retention.bytes}. */
+    long sparedBytes() {
+      boolean isDefault =
+          get(TopicKeys.RETENTION_MS).equals(TopicKeys.RETENTION_MS.get(Map.of()))
+              && get(TopicKeys.RETENTION_BYTES) < 0;
+      return isDefault
+          ? get(TopicKeys.SHARE_RETENTION_BYTES)
+          : TopicKeys.SHARE_RETENTION_BYTES.in(own).orElse(0L);
+    }
+
     boolean compacts() {
       return policy().contains("compact");
     }
