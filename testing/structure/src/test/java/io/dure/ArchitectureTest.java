@@ -274,7 +274,7 @@ class ArchitectureTest {
     allowedDependencies.put("search", Set.of("text", "schema"));
     allowedDependencies.put("admin", Set.of("base", "text", "model", "security", "rpc"));
     allowedDependencies.put("client", Set.of("base", "text", "wire", "security"));
-    allowedDependencies.put("pki", Set.of("client"));
+    allowedDependencies.put("pki", Set.of("text", "client"));
     allowedDependencies.put("config", Set.of("base", "text"));
     // The console builds Kafka requests, but reaches its node only through interfaces that it
     // declares and the server implements.

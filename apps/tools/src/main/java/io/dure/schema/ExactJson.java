@@ -18,11 +18,17 @@ import java.util.zip.CRC32;
 
 /** Reads and compares the JSON that users write, without losing digits or repeated fields. */
 public final class ExactJson {
+  /** Keeps a document's tree within the heap: a token becomes a node of up to 128 bytes. */
+  private static final long MAX_TOKENS = Runtime.getRuntime().maxMemory() / 256;
+
   public static final ObjectMapper MAPPER =
       JsonMapper.builder(
               JsonFactory.builder()
                   .streamReadConstraints(
-                      StreamReadConstraints.builder().maxStringLength(256 << 20).build())
+                      StreamReadConstraints.builder()
+                          .maxStringLength(256 << 20)
+                          .maxTokenCount(MAX_TOKENS)
+                          .build())
                   .build())
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .enable(StreamWriteFeature.WRITE_BIGDECIMAL_AS_PLAIN)
@@ -59,6 +65,7 @@ public final class ExactJson {
   public static String problem(JsonProcessingException e) {
     return "invalid JSON: "
         + e.getOriginalMessage()
+            .replaceFirst(", from `.*`", "")
             .replaceFirst(
                 "(?s)( \\((start marker|for \\w+ starting|not recognized|of type)|: enable `).*",
                 "");

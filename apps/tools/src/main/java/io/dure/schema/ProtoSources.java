@@ -3,9 +3,9 @@ package io.dure.schema;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FileDescriptor;
+import io.dure.text.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /** Reads a {@code .proto} file and its imports. Not thread-safe. */
 final class ProtoSources {
   private static final int MAX_TOTAL_BYTES = 16 << 20;
   private static final int MAX_IMPORT_DEPTH = 100;
+  private static final Pattern COMMENT = Pattern.compile("//.*|/\\*(?s:.*?)\\*/");
 
   private final List<Path> roots;
   private final ProtobufFiles files = new ProtobufFiles();
@@ -90,20 +92,15 @@ final class ProtoSources {
       if (freeBytes < 0) {
         throw new DecodingException("the file and its imports are larger than 16 MiB");
       }
-      return ProtobufText.parse(file.getFileName().toString(), text(bytes));
+      String text = TextInput.decode(bytes).replace('\u00a0', ' ');
+      // Comments may be in any encoding.
+      TextInput.requireDecoded(
+          COMMENT.matcher(text).replaceAll(it -> it.group().replaceAll("[^\n]", "")));
+      return ProtobufText.parse(file.getFileName().toString(), text);
     } catch (IOException | RuntimeException e) {
       throw DecodingException.of("cannot read " + file, e);
     } catch (StackOverflowError tooDeep) {
       throw new DecodingException(file + " is nested too deeply");
     }
-  }
-
-  /** Decodes UTF-8, or UTF-16 with a byte order mark, with any line endings. */
-  private static String text(byte[] bytes) {
-    boolean isUtf16 = bytes.length > 1 && (bytes[0] == (byte) 0xff || bytes[0] == (byte) 0xfe);
-    return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
-        .replace("\ufeff", "")
-        .replace('\u00a0', ' ')
-        .replaceAll("\r\n?", "\n");
   }
 }

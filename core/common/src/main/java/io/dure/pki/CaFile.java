@@ -1,7 +1,6 @@
 package io.dure.pki;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
+import io.dure.text.TextInput;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,12 +54,12 @@ public final class CaFile {
     return trust.getTrustManagers();
   }
 
-  static List<Certificate> parse(byte[] bytes) throws GeneralSecurityException {
+  static List<Certificate> parse(byte[] bytes) throws IOException, GeneralSecurityException {
     if (bytes.length > MAX_BYTES) {
       throw new GeneralSecurityException("the file is larger than 4 MiB");
     }
-    // Without its zero bytes, UTF-16 is ASCII. A value copied from JSON has escaped line breaks.
-    String text = new String(bytes, ISO_8859_1).replace("\0", "").replaceAll("\\\\[rn]", "");
+    // A value copied from JSON has escaped line breaks.
+    String text = TextInput.decode(bytes).replaceAll("\\\\[rn]", "");
     var factory = CertificateFactory.getInstance("X.509");
     List<Certificate> found = new ArrayList<>();
     boolean isPem = text.contains("-----BEGIN ");
@@ -79,7 +78,10 @@ public final class CaFile {
       }
     }
     if (found.isEmpty()) {
-      throw new GeneralSecurityException("the file contains no complete certificate");
+      throw new GeneralSecurityException(
+          text.indexOf(TextInput.UNDECODABLE) < 0
+              ? "the file contains no complete certificate"
+              : "the file is neither a certificate in DER format nor text in UTF-8");
     }
     return found;
   }

@@ -40,7 +40,7 @@ class CaFileTest {
             key + pem,
             Pem.write("TRUSTED CERTIFICATE", trusted),
             Pem.write("PKCS7", pkcs7))) {
-      for (var charset : List.of(UTF_8, UTF_16, UTF_16LE)) {
+      for (var charset : List.of(UTF_8, UTF_16)) {
         assertThat(CaFile.parse(text.getBytes(charset))).as(text).containsExactly(ca);
       }
     }
@@ -65,5 +65,10 @@ class CaFileTest {
     String damaged = pem.substring(0, 100) + pem.substring(140);
     assertThatThrownBy(() -> CaFile.parse(damaged.getBytes(UTF_8)))
         .hasMessage("a certificate in the file is damaged");
+  }
+
+  @Test
+  void utf16WithoutItsMarkIsRejectedWithTheCause() {
+    assertThatThrownBy(() -> CaFile.parse(pem.getBytes(UTF_16LE))).hasMessageContaining("UTF-8");
   }
 }

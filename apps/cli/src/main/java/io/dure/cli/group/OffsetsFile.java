@@ -1,10 +1,7 @@
 package io.dure.cli.group;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.dure.cli.terminal.CommandException;
-import io.dure.cli.terminal.InputLines;
-import java.io.ByteArrayInputStream;
+import io.dure.text.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -83,10 +80,7 @@ final class OffsetsFile {
       throw new CommandException(name + " is larger than 16 MiB; split it");
     }
     var file = new OffsetsFile(name);
-    var lines = new InputLines(new ByteArrayInputStream(bytes));
-    for (var line = lines.next(); line.isPresent(); line = lines.next()) {
-      Stream.of(new String(line.get(), UTF_8).split("\r", -1)).forEach(file::add);
-    }
+    TextInput.decode(bytes).lines().forEach(file::add);
     if (file.rows.isEmpty()) {
       throw file.title.orElseGet(() -> new CommandException(name + " has no offsets; " + FORMAT));
     }
@@ -95,7 +89,7 @@ final class OffsetsFile {
 
   private void add(String line) {
     lineNumber++;
-    if (line.indexOf('\0') >= 0 || line.indexOf('\ufffd') >= 0) {
+    if (line.indexOf(TextInput.UNDECODABLE) >= 0) {
       throw invalid("the text is not UTF-8; save the file as CSV UTF-8");
     }
     if (line.matches("sep=.")) {

@@ -12,6 +12,9 @@ import io.dure.schema.SchemaId;
 import io.dure.schema.SchemaId.HeaderLookup;
 import io.dure.schema.SchemaId.RecordPart;
 import io.dure.text.DataType;
+import io.dure.text.TextInput;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -64,7 +67,13 @@ final class ProduceCodec {
   }
 
   byte[] fromText(byte[] text) {
-    return converts() ? fromText(ProduceJsonReader.utf8(text)) : text;
+    try {
+      return converts()
+          ? fromText(UTF_8.newDecoder().decode(ByteBuffer.wrap(text)).toString())
+          : text;
+    } catch (CharacterCodingException e) {
+      throw new IllegalArgumentException(TextInput.NOT_UTF_8, e);
+    }
   }
 
   private byte[] fromText(String text) {

@@ -8,8 +8,8 @@ import io.dure.schema.ExactJson;
 import io.dure.schema.SchemaDecoder;
 import io.dure.schema.SchemaId.RecordPart;
 import io.dure.text.DataType;
+import io.dure.text.TextInput;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -131,23 +131,22 @@ final class ProduceInput {
       if (options.isJson()) {
         return json(input, file + ", line ", sink);
       }
-      byte[] value = input.readNBytes(InputLines.MAX_LINE_BYTES);
+      byte[] value = input.readNBytes(InputLines.MAX_BYTES);
       if (input.read() >= 0) {
-        throw new IOException(file + " is too large for one record");
+        throw new IOException(file + " is " + InputLines.TOO_LARGE);
       }
-      return sink.accept(record(null, values.converts() ? asText(value) : value, file::toString));
+      return sink.accept(
+          record(null, values.converts() ? asText(file, value) : value, file::toString));
     }
   }
 
-  /** Removes a byte order mark, Windows line endings and the last line ending. */
-  private static byte[] asText(byte[] file) throws IOException {
-    var lines = new InputLines(new ByteArrayInputStream(file));
-    var text = new ByteArrayOutputStream();
-    for (Optional<byte[]> line = lines.next(); line.isPresent(); line = lines.next()) {
-      text.writeBytes(line.get());
-      text.write('\n');
+  /** Returns the content as UTF-8, without the last line ending. */
+  private static byte[] asText(Path file, byte[] content) throws IOException {
+    String text = TextInput.decode(content);
+    if (text.indexOf(TextInput.UNDECODABLE) >= 0) {
+      throw new IOException(file + ": " + TextInput.NOT_UTF_8);
     }
-    return Arrays.copyOf(text.toByteArray(), Math.max(0, text.size() - 1));
+    return text.replaceFirst("\n\\z", "").getBytes(UTF_8);
   }
 
   private void lines(InputLines lines, Sink sink) throws IOException, InterruptedException {
@@ -156,6 +155,9 @@ final class ProduceInput {
       long number = ++count;
       if (number == 1 && Set.of("[", "{").contains(new String(line.get(), UTF_8).strip())) {
         warn("each line is written as a record; for indented JSON, use --input values");
+      }
+      if (lines.hasInnerReturn()) {
+        warn("a carriage return inside a line is written as part of its record");
       }
       // A blank line is no number and no JSON value.
       boolean skipped =
@@ -202,7 +204,7 @@ final class ProduceInput {
 
   private boolean json(InputStream input, String label, Sink sink)
       throws IOException, InterruptedException {
-    var reader = new ProduceJsonReader(new InputLines(input));
+    var reader = new ProduceJsonReader(input);
     var format = new ProduceJson(options, keys, values, this::warn);
     try {
       for (var json = reader.next(); json.isPresent(); json = reader.next()) {

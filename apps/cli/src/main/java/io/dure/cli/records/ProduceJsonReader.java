@@ -2,62 +2,38 @@ package io.dure.cli.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dure.cli.terminal.InputLines;
 import io.dure.schema.ExactJson;
+import io.dure.text.TextInput;
+import java.io.FilterReader;
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
+import java.io.InputStream;
 import java.util.Optional;
 
 /**
  * Reads a sequence of JSON values in any layout, and replaces each top-level array with its
- * elements. A value is returned as soon as its last line is complete.
+ * elements. A value is returned as soon as it is complete, and only one is in memory.
  */
 final class ProduceJsonReader {
+  /** The charge for a token against {@link InputLines#MAX_BYTES}: it becomes a node of a tree. */
+  private static final int TOKEN_BYTES = 24;
+
   private final JsonParser parser;
-  private long linesRead;
   private long line;
+  private long charsRead;
+  private long bytesBeforeValue;
 
-  ProduceJsonReader(InputLines lines) throws IOException {
-    parser =
-        ExactJson.MAPPER.createParser(
-            new Reader() {
-              private CharBuffer rest = CharBuffer.allocate(0);
-
-              @Override
-              public int read(char[] into, int at, int length) throws IOException {
-                if (!rest.hasRemaining()) {
-                  Optional<byte[]> next = lines.next();
-                  if (next.isEmpty()) {
-                    return -1;
-                  }
-                  linesRead++;
-                  // Concatenated files have byte order marks between their lines.
-                  String text = utf8(next.get());
-                  rest = CharBuffer.wrap(text + "\n").position(text.startsWith("\uFEFF") ? 1 : 0);
-                }
-                return rest.read(CharBuffer.wrap(into, at, length));
-              }
-
-              @Override
-              public void close() {}
-            });
-  }
-
-  static String utf8(byte[] bytes) {
-    try {
-      return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-    } catch (CharacterCodingException e) {
-      throw new IllegalArgumentException(
-          "the text is not UTF-8; save it as UTF-8, or convert it with iconv -f ENCODING -t UTF-8",
-          e);
-    }
+  ProduceJsonReader(InputStream input) throws IOException {
+    // The mapper's limit on tokens would apply to the whole input.
+    JsonFactory factory = ExactJson.MAPPER.getFactory().copy();
+    factory.setStreamReadConstraints(
+        factory.streamReadConstraints().rebuild().maxTokenCount(Long.MAX_VALUE).build());
+    parser = factory.createParser(new CheckedText(input));
   }
 
   /** Returns the line of the last error, or on which the last value starts. */
@@ -72,19 +48,59 @@ final class ProduceJsonReader {
    */
   Optional<JsonNode> next() throws IOException {
     try {
-      JsonToken token = parser.nextToken();
-      while (token == JsonToken.END_ARRAY
-          || (token == JsonToken.START_ARRAY && parser.getParsingContext().getParent().inRoot())) {
+      JsonToken token;
+      do {
+        bytesBeforeValue = chargedBytes();
         token = parser.nextToken();
-      }
-      line = linesRead;
-      return token == null ? Optional.empty() : Optional.of(parser.<JsonNode>readValueAsTree());
+      } while (token == JsonToken.END_ARRAY
+          || (token == JsonToken.START_ARRAY && parser.getParsingContext().getParent().inRoot()));
+      line = parser.currentTokenLocation().getLineNr();
+      return token == null ? Optional.empty() : Optional.of(ExactJson.MAPPER.readTree(parser));
     } catch (JsonProcessingException e) {
-      line = linesRead;
-      throw new IllegalArgumentException(ExactJson.problem(e), e);
-    } catch (IllegalArgumentException e) {
-      line = linesRead;
-      throw e;
+      throw invalid(ExactJson.problem(e));
+    }
+  }
+
+  private long chargedBytes() {
+    return charsRead * Character.BYTES + parser.currentTokenCount() * TOKEN_BYTES;
+  }
+
+  private IllegalArgumentException invalid(String problem) {
+    line = parser.currentLocation().getLineNr();
+    return new IllegalArgumentException(problem);
+  }
+
+  /** Fails when the parser reaches an undecodable character or the limit for a value. */
+  private final class CheckedText extends FilterReader {
+    private boolean isUndecodable;
+    private char previous;
+
+    CheckedText(InputStream input) throws IOException {
+      super(TextInput.open(input, UTF_8));
+    }
+
+    @Override
+    public int read(char[] into, int from, int length) throws IOException {
+      if (isUndecodable) {
+        throw invalid(TextInput.NOT_UTF_8);
+      }
+      if (chargedBytes() - bytesBeforeValue > InputLines.MAX_BYTES) {
+        throw invalid("the value is " + InputLines.TOO_LARGE);
+      }
+      int count = in.read(into, from, length);
+      for (int at = from; at < from + count; at++) {
+        if (into[at] == TextInput.UNDECODABLE) {
+          isUndecodable = true;
+          return at > from ? at - from : read(into, from, length);
+        }
+        // Concatenated files have byte order marks between their lines.
+        if (into[at] == '\ufeff' && (previous == '\n' || previous == '\r')) {
+          into[at] = ' ';
+        }
+        previous = into[at];
+      }
+      charsRead += count;
+      return count;
     }
   }
 }

@@ -16,6 +16,7 @@ import io.dure.pki.ClientTrust;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.AdminRequest.Authorities;
 import io.dure.text.Json;
+import io.dure.text.TextInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -163,7 +164,7 @@ public final class CaCommand {
       try {
         Path real = file.toRealPath();
         String text =
-            ClientTrust.renew(Files.readString(real), certificates)
+            ClientTrust.renew(TextInput.requireDecoded(TextInput.read(real)), certificates)
                 .orElseThrow(() ->
                     new CommandException(
                         ("%s contains no certificates%nIf it refers to a certificate file"

@@ -1,11 +1,10 @@
 package io.dure.cli.security;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.dure.cli.client.FailureText;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.InputLines;
 import io.dure.security.SaslText;
+import io.dure.text.TextInput;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
@@ -72,7 +71,8 @@ final class PasswordOptions {
 
   private static String firstLine(Path file) throws IOException {
     try (InputStream in = file.equals(STANDARD_INPUT) ? System.in : Files.newInputStream(file)) {
-      return new InputLines(in).next().map(line -> new String(line, UTF_8)).orElse("");
+      return TextInput.requireDecoded(
+          TextInput.decode(new InputLines(in).next().orElse(new byte[0])));
     } catch (IOException e) {
       throw new CommandException("cannot read --password-file: " + FailureText.message(e));
     }

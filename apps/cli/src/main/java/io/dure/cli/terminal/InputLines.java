@@ -1,47 +1,43 @@
 package io.dure.cli.terminal;
 
-import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.dure.text.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.Reader;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * Reads lines as bytes, in any encoding. Strips Windows line endings and a byte order mark. If the
- * mark indicates UTF-16, the lines are converted to UTF-8.
+ * Reads lines as bytes. Input with a byte order mark is converted to UTF-8; other input may be
+ * binary, and is left unchanged.
+ *
+ * <p>A line ends with LF or CRLF. A carriage return alone also ends lines if the first line is text
+ * and ends with one. Otherwise it is data, so that binary lines stay intact.
  */
 public final class InputLines {
-  public static final int MAX_LINE_BYTES = 256 << 20;
+  /** The limit for the input of one record. The heap must hold several copies of it. */
+  public static final int MAX_BYTES =
+      (int) Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 8);
 
-  private static final int MARK_BYTES = 3;
+  public static final String TOO_LARGE =
+      "too large for one record; the limit grows with the heap, up to DURE_JVM_OPTS=-Xmx2g";
 
-  private interface Source {
-    /** Returns the next byte, or -1 at the end of the input. */
-    int read() throws IOException;
-  }
-
-  private final Source source;
+  private final InputStreamReader reader;
+  private final boolean isRaw;
+  private final char[] buffer = new char[8192];
+  private int at;
+  private int end;
+  private long number;
+  private boolean returnEndsLines = true;
+  private boolean endedWithReturn;
+  private boolean hasInnerReturn;
 
   public InputLines(InputStream input) throws IOException {
-    var buffered = new BufferedInputStream(input, 1 << 16);
-    buffered.mark(MARK_BYTES);
-    // Read the mark byte by byte to avoid blocking on input that has not been typed yet.
-    int first = buffered.read();
-    int second = first == 0xef || first == 0xff || first == 0xfe ? buffered.read() : -1;
-    if (first == 0xff && second == 0xfe) {
-      source = converted(buffered, StandardCharsets.UTF_16LE);
-    } else if (first == 0xfe && second == 0xff) {
-      source = converted(buffered, StandardCharsets.UTF_16BE);
-    } else {
-      if (first != 0xef || second != 0xbb || buffered.read() != 0xbf) {
-        buffered.reset();
-      }
-      source = buffered::read;
-    }
+    reader = TextInput.open(input, ISO_8859_1); // one character for each byte
+    isRaw = Charset.forName(reader.getEncoding()).equals(ISO_8859_1);
   }
 
   /**
@@ -49,52 +45,66 @@ public final class InputLines {
    * the line is complete.
    */
   public Optional<byte[]> next() throws IOException {
-    int next = source.read();
-    if (next < 0) {
+    if (endedWithReturn && fill() && buffer[at] == '\n') {
+      at++;
+      returnEndsLines &= number > 1;
+    }
+    if (!fill()) {
       return Optional.empty();
     }
-    var line = new Line();
-    while (next >= 0 && next != '\n') {
-      if (line.size() == MAX_LINE_BYTES) {
-        throw new IOException("a line is longer than 256 MiB");
+    number++;
+    var line = new StringBuilder();
+    while (fill()) {
+      int start = at;
+      while (at < end && buffer[at] != '\n' && !(returnEndsLines && buffer[at] == '\r')) {
+        at++;
       }
-      line.write(next);
-      next = source.read();
-    }
-    return Optional.of(line.content());
-  }
-
-  private static Source converted(InputStream input, Charset charset) {
-    Reader reader = new InputStreamReader(input, charset);
-    return new Source() {
-      private byte[] encoded = new byte[0];
-      private int at;
-
-      @Override
-      public int read() throws IOException {
-        if (at == encoded.length) {
-          int unit = reader.read();
-          if (unit < 0) {
-            return -1;
-          }
-          String text = String.valueOf((char) unit);
-          if (Character.isHighSurrogate((char) unit)) {
-            text += (char) reader.read();
-          }
-          encoded = text.getBytes(StandardCharsets.UTF_8);
-          at = 0;
+      if (line.length() + at - start > (isRaw ? MAX_BYTES : MAX_BYTES / Character.BYTES)) {
+        throw new IOException("line " + number + " is " + TOO_LARGE);
+      }
+      line.append(buffer, start, at - start);
+      if (at < end) {
+        endedWithReturn = buffer[at] == '\r';
+        if (number == 1 && returnEndsLines && !(endedWithReturn && isText(bytes(line)))) {
+          returnEndsLines = false;
+          continue;
         }
-        return encoded[at++] & 0xff;
+        at++;
+        break;
       }
-    };
+    }
+    if (!line.isEmpty() && line.charAt(line.length() - 1) == '\r') {
+      line.setLength(line.length() - 1);
+    }
+    hasInnerReturn = line.indexOf("\r") >= 0;
+    return Optional.of(bytes(line));
   }
 
-  private static final class Line extends ByteArrayOutputStream {
-    byte[] content() {
-      if (count > 0 && buf[count - 1] == '\r') {
-        count--;
-      }
-      return toByteArray();
+  /** Returns whether the last line contains a carriage return as data. */
+  public boolean hasInnerReturn() {
+    return hasInnerReturn;
+  }
+
+  /** Waits for a character, and returns false at the end of the input. */
+  private boolean fill() throws IOException {
+    if (at == end) {
+      at = 0;
+      end = reader.read(buffer);
     }
+    return end > 0;
+  }
+
+  private byte[] bytes(StringBuilder line) throws IOException {
+    String text = line.toString();
+    if (!isRaw && text.indexOf(TextInput.UNDECODABLE) >= 0) {
+      throw new IOException("line " + number + " is not in the encoding of the byte order mark");
+    }
+    return text.getBytes(isRaw ? ISO_8859_1 : UTF_8);
+  }
+
+  private static boolean isText(byte[] line) {
+    return new String(line, UTF_8)
+        .chars()
+        .noneMatch(it -> (it < ' ' && it != '\t') || it == 0xfffd);
   }
 }

@@ -11,8 +11,10 @@ import io.dure.schema.RegistrySettings;
 import io.dure.schema.SchemaDecoder;
 import io.dure.search.SearchedRecord.Decoding;
 import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
+import java.io.SequenceInputStream;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,9 +25,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.commons.io.input.InfiniteCircularInputStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.PartitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -142,10 +146,48 @@ class ProduceInputTest {
     var input = new PipedInputStream();
     try (var typed = new PipedOutputStream(input)) {
       typed.write("{\"value\":1}\n".getBytes(UTF_8));
-      var reader = new ProduceJsonReader(new InputLines(input));
+      var reader = new ProduceJsonReader(input);
 
       assertThat(reader.next()).isPresent();
     }
+  }
+
+  @Test
+  void carriageReturnEndsLinesOrCausesAWarning() throws Exception {
+    assertThat(read("tea\rcoffee\rwater\r"))
+        .containsExactly("null|tea", "null|coffee", "null|water");
+    assertThat(warnings).isEmpty();
+    assertThat(read("tea\ncoffee\rwater\n")).containsExactly("null|tea", "null|coffee\rwater");
+    assertThat(warnings).singleElement().asString().contains("carriage return");
+  }
+
+  @Test
+  void elementsOfAnArrayAreReadBeforeItsLineEnds() throws Exception {
+    var reader = new ProduceJsonReader(endless("[", "{\"id\":1},"));
+
+    for (int i = 0; i < 10_000; i++) {
+      assertThat(reader.next()).map(Object::toString).contains("{\"id\":1}");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void endlessValueIsRejectedBeforeTheHeapIsFull() throws Exception {
+    for (InputStream input : List.of(endless("1\n[[", "{},"), endless("1\n\"", "text"))) {
+      var reader = new ProduceJsonReader(input);
+      reader.next();
+
+      assertThatThrownBy(reader::next).hasMessageContaining("too large for one record");
+      assertThat(reader.line()).isEqualTo(2);
+    }
+    assertThatThrownBy(new InputLines(endless("", "text"))::next)
+        .hasMessageContaining("line 1 is too large for one record");
+  }
+
+  private static InputStream endless(String start, String repeated) {
+    return new SequenceInputStream(
+        new ByteArrayInputStream(start.getBytes(UTF_8)),
+        new InfiniteCircularInputStream(repeated.getBytes(UTF_8)));
   }
 
   @Test

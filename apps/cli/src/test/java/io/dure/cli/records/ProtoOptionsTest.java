@@ -1,5 +1,6 @@
 package io.dure.cli.records;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -69,6 +70,14 @@ class ProtoOptionsTest {
     assertThat(text(MESSAGE, option)).isEqualTo(JSON);
     Files.writeString(file, ORDER, UTF_16);
     assertThat(text(MESSAGE, option)).isEqualTo(JSON);
+  }
+
+  @Test
+  void onlyCommentsMayBeInAnotherEncoding() throws Exception {
+    Files.writeString(file, "/* für\n */ // é\n" + ORDER, ISO_8859_1);
+    assertThat(text(MESSAGE, option)).isEqualTo(JSON);
+    Files.writeString(file, "/* für\n */ option java_package = \"é\";", ISO_8859_1);
+    assertThatThrownBy(() -> consume("", option)).hasMessageContaining("line 2 is not valid UTF-8");
   }
 
   @Test

@@ -1,13 +1,16 @@
 package io.dure.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.commons.io.input.BrokenInputStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the bytes of input lines are preserved. */
@@ -25,6 +28,32 @@ class InputLinesTest {
     assertThat(text("a\r\n\n b \nc")).containsExactly("a", "", " b ", "c");
     assertThat(text("")).isEmpty();
     assertThat(text("\n")).containsExactly("");
+  }
+
+  @Test
+  void firstLineDecidesWhetherACarriageReturnEndsLines() throws IOException {
+    assertThat(text("a\r\rb\r\nc\nd")).containsExactly("a", "", "b", "c", "d");
+    assertThat(text("a\r\nb\rc\r\n")).containsExactly("a", "b\rc");
+    assertThat(text("\0a\rb\r\n\nc")).containsExactly("\0a\rb", "", "c");
+    byte[] binary = {(byte) 0x80, '\r', 'a'};
+    assertThat(lines(binary)).containsExactly(binary);
+  }
+
+  @Test
+  void typedLineIsReturnedWithoutWaitingForMore() throws IOException {
+    for (String line : List.of("\n", "a\n", "a\r", "ab\n", "é\n", "\ufeffa\n")) {
+      var typed = new ByteArrayInputStream(line.getBytes(StandardCharsets.UTF_8));
+      var input = new SequenceInputStream(typed, new BrokenInputStream());
+
+      assertThat(new InputLines(input).next()).as(line).isPresent();
+    }
+  }
+
+  @Test
+  void lineThatContradictsTheByteOrderMarkIsRejected() {
+    byte[] truncated = joined("\ufeffa\n".getBytes(StandardCharsets.UTF_16LE), new byte[] {'b'});
+
+    assertThatThrownBy(() -> lines(truncated)).hasMessageStartingWith("line 2 ");
   }
 
   @Test

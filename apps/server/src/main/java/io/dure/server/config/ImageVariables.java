@@ -4,6 +4,7 @@ import io.dure.config.ConfigException;
 import io.dure.config.NodeKeys;
 import io.dure.config.file.SettingsFile;
 import io.dure.text.ErrorText;
+import io.dure.text.TextInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -197,7 +198,7 @@ final class ImageVariables {
   /** Returns the trimmed contents of a file that a variable refers to. */
   static String content(String variable, Path file) throws ConfigException {
     try {
-      return Files.readString(Path.of(existing(variable, file))).trim();
+      return TextInput.requireDecoded(TextInput.read(Path.of(existing(variable, file)))).trim();
     } catch (IOException e) {
       throw new ConfigException(
           "%s: cannot read %s as text: %s".formatted(variable, file, ErrorText.of(e)));

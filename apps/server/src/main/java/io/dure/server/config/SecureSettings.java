@@ -12,6 +12,7 @@ import io.dure.pki.ClusterCa;
 import io.dure.pki.JoinToken;
 import io.dure.pki.SecurityDirectory;
 import io.dure.text.ErrorText;
+import io.dure.text.TextInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -156,7 +157,7 @@ public final class SecureSettings {
     Optional<JoinToken> token = JoinToken.read(given);
     if (token.isEmpty() && Files.isRegularFile(Path.of(given))) {
       try {
-        token = JoinToken.read(Files.readString(Path.of(given)));
+        token = JoinToken.read(TextInput.requireDecoded(TextInput.read(Path.of(given))));
       } catch (IOException e) {
         throw new ConfigException("cannot read the join token: " + ErrorText.of(e));
       }

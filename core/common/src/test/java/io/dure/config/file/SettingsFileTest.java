@@ -37,6 +37,14 @@ class SettingsFileTest {
         .hasMessageContaining("line 2 is not valid UTF-8");
   }
 
+  @Test
+  void undecodableSettingIsRejectedWithItsLine() {
+    assertThatThrownBy(() -> read("# é\ra=b\\\r#é\r", StandardCharsets.ISO_8859_1))
+        .hasMessageContaining("line 3 is not valid UTF-8");
+    assertThatThrownBy(() -> read("a=b\n", StandardCharsets.UTF_16LE))
+        .hasMessageContaining("line 1 is not valid UTF-8");
+  }
+
   private Map<String, String> read(String text, Charset charset)
       throws IOException, ConfigException {
     Path file = Files.write(directory.resolve("node.properties"), text.getBytes(charset));
