@@ -223,6 +223,27 @@ class MissingVolumeIT {
     start(3, List.of(moved.get(0), moved.get(1), "--join", addresses())).awaitReady();
   }
 
+  @Test
+  void changeOfOwnerDelaysNoElectionAfterACleanShutdown() throws Exception {
+    var options = List.of("--cluster", addresses(), "-c", "unclean.restart.wait.ms=3600000");
+    IntStream.rangeClosed(1, 3).forEach(node -> start(node, options));
+    write(3);
+    brokers.forEach(BrokerFork::stop);
+    for (int node = 1; node <= 2; node++) {
+      try (Stream<Path> files = Files.walk(data(node))) {
+        for (Path file : files.toList()) {
+          Files.setOwner(file, Files.getOwner(file));
+        }
+      }
+    }
+
+    Stream.of(1, 2).forEach(node -> broker(node).restart());
+
+    Stream.of(1, 2).forEach(node -> broker(node).awaitReady());
+    records.write(TOPIC, 10);
+    records.assertEachIsReadOnce();
+  }
+
   private void startFounders() {
     IntStream.rangeClosed(1, 3).forEach(node -> start(node, List.of("--cluster", addresses())));
   }
