@@ -6,12 +6,13 @@ import io.dure.log.segment.IndexSearch;
 import io.dure.log.segment.Segment;
 import io.dure.log.segment.SegmentScan;
 import io.dure.log.segment.TimedOffset;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiFunction;
 
 /**
  * One search for a record by timestamp. The largest timestamps select a segment, and a load then
@@ -19,14 +20,27 @@ import java.util.function.BiFunction;
  * results of its loads, so it can be repeated after each. Confined to the log's event loop.
  */
 public final class TimeLookup {
-  /** The timestamp that stands for the largest one in a {@link Part}. */
-  private static final long LARGEST = Long.MIN_VALUE;
+  /** The largest timestamp is best, and then the lowest offset. */
+  private static final Comparator<TimedOffset> BETTER_FIRST =
+      Comparator.comparingLong(TimedOffset::timestampMs)
+          .reversed()
+          .thenComparingLong(TimedOffset::offset);
 
-  private record Part(Segment segment, long start, long timestampMs) {}
+  /** The visible records of a segment, which begin at {@code start}. */
+  private record Part(Segment segment, long start) {}
+
+  /** The subject of one load. */
+  private sealed interface Search {
+    Part part();
+  }
+
+  private record First(Part part, long timestampMs) implements Search {}
+
+  private record Newest(Part part) implements Search {}
 
   private final LogState log;
   private final long end;
-  private final Map<Part, Optional<TimedOffset>> results = new HashMap<>();
+  private final Map<Search, Optional<TimedOffset>> results = new HashMap<>();
 
   TimeLookup(LogState log, long end) {
     this.log = log;
@@ -35,10 +49,9 @@ public final class TimeLookup {
 
   /** Returns the first record with a timestamp at or after {@code timestampMs}. */
   public Optional<TimedOffset> firstAtOrAfter(long timestampMs) {
-    for (int i = log.indexOf(log.visibleStart()); isSearched(i); i++) {
-      Part part = partOf(i, timestampMs);
+    for (Part part : parts()) {
       if (largestOf(part).timestampMs() >= timestampMs) {
-        Optional<TimedOffset> found = resultOf(part, FirstScan::new);
+        Optional<TimedOffset> found = resultOf(new First(part, timestampMs));
         if (found.isPresent()) {
           return found.filter(it -> it.offset() < end);
         }
@@ -48,31 +61,41 @@ public final class TimeLookup {
   }
 
   /**
-   * Returns the first record with the largest timestamp. The most promising segment is read until
-   * that is one that has been read, because its newest record may be deleted or uncommitted.
+   * Returns the first record with the largest timestamp. A segment's summary is only an upper
+   * bound, because its newest record may be deleted or uncommitted. The segments are therefore read
+   * in the order of their bounds, until none can have a better record.
    */
   public Optional<TimedOffset> largest() {
-    while (true) {
-      Optional<Part> best = Optional.empty();
-      long bestMs = -1;
-      for (int i = log.indexOf(log.visibleStart()); isSearched(i); i++) {
-        Part part = partOf(i, LARGEST);
-        long boundMs =
-            results
-                .getOrDefault(part, Optional.of(largestOf(part)))
-                .orElse(Segment.NO_TIME)
-                .timestampMs();
-        if (boundMs > bestMs) {
-          best = Optional.of(part);
-          bestMs = boundMs;
-        }
+    List<Part> candidates = parts();
+    candidates.sort(Comparator.comparing(this::boundOf, BETTER_FIRST));
+    TimedOffset best = Segment.NO_TIME;
+    for (Part part : candidates) {
+      if (!isBetter(boundOf(part), best)) {
+        break;
       }
-      boolean isFinal = best.map(results::containsKey).orElse(true);
-      Optional<TimedOffset> found = best.flatMap(it -> resultOf(it, NewestScan::new));
-      if (isFinal) {
-        return found;
-      }
+      TimedOffset found = resultOf(new Newest(part)).orElse(Segment.NO_TIME);
+      best = isBetter(found, best) ? found : best;
     }
+    return Optional.of(best).filter(it -> it.timestampMs() >= 0);
+  }
+
+  /** Returns the best result that a part may have. */
+  private TimedOffset boundOf(Part part) {
+    return new TimedOffset(part.start(), largestOf(part).timestampMs());
+  }
+
+  private static boolean isBetter(TimedOffset one, TimedOffset other) {
+    return one.timestampMs() >= 0 && BETTER_FIRST.compare(one, other) < 0;
+  }
+
+  /** Returns the parts that have visible records before the end, in the order of their offsets. */
+  private List<Part> parts() {
+    List<Part> parts = new ArrayList<>();
+    for (int i = log.indexOf(log.visibleStart()); isSearched(i); i++) {
+      Segment segment = log.segments.get(i);
+      parts.add(new Part(segment, Math.max(log.visibleStart(), segment.base())));
+    }
+    return parts;
   }
 
   private boolean isSearched(int index) {
@@ -81,34 +104,39 @@ public final class TimeLookup {
             < Math.min(end, log.endOf(index));
   }
 
-  private Part partOf(int index, long timestampMs) {
-    Segment segment = log.segments.get(index);
-    return new Part(segment, Math.max(log.visibleStart(), segment.base()), timestampMs);
-  }
-
   private TimedOffset largestOf(Part part) {
     return part.segment().summary().largest(log.settings());
   }
 
-  private Optional<TimedOffset> resultOf(Part part, BiFunction<Part, IndexSearch, Scan> scan) {
+  private Optional<TimedOffset> resultOf(Search search) {
     return log.readWithIndexRetry(() -> {
-      if (!results.containsKey(part)) {
-        log.files.loader().require(scan.apply(part, part.segment().indexes().view(log.settings())));
+      if (!results.containsKey(search)) {
+        // Before the scan is created, because this may rebuild the indexes.
+        IndexSearch indexes = search.part().segment().indexes().view(log.settings());
+        log.files
+            .loader()
+            .require(
+                switch (search) {
+                  case First first -> new FirstScan(first, indexes);
+                  case Newest newest -> new NewestScan(newest, indexes);
+                });
       }
-      return Objects.requireNonNull(results.get(part));
+      return Objects.requireNonNull(results.get(search));
     });
   }
 
   private abstract class Scan extends SegmentScan {
+    private final Search search;
     final Part part;
     final IndexSearch indexes;
     final BatchTimes records;
     Optional<TimedOffset> found = Optional.empty();
     private final long segmentEnd = log.endOf(log.indexOf(segment.base()));
 
-    Scan(Part part, IndexSearch indexes) {
-      super(part.segment(), List.of(TimeLookup.this, part));
-      this.part = part;
+    Scan(Search search, IndexSearch indexes) {
+      super(search.part().segment(), List.of(TimeLookup.this, search));
+      this.search = search;
+      this.part = search.part();
       this.indexes = indexes;
       this.records = new BatchTimes(part.start());
     }
@@ -122,21 +150,23 @@ public final class TimeLookup {
 
     @Override
     protected void apply() {
-      results.put(part, found);
+      results.put(search, found);
       records.unreadable().ifPresent(it -> log.unreadable(it.offset(), it.reason()));
     }
   }
 
   private final class FirstScan extends Scan {
+    private final long timestampMs;
     private long indexed;
 
-    FirstScan(Part part, IndexSearch indexes) {
-      super(part, indexes);
+    FirstScan(First search, IndexSearch indexes) {
+      super(search, indexes);
+      this.timestampMs = search.timestampMs();
     }
 
     @Override
     protected BatchCursor begin(DiskFile file) {
-      indexed = indexes.offsetBefore(part.timestampMs());
+      indexed = indexes.offsetBefore(timestampMs);
       return indexes.cursorBefore(Math.max(part.start(), indexed), file, sizeBytes);
     }
 
@@ -145,14 +175,14 @@ public final class TimeLookup {
       if (batch.baseOffset() >= end) {
         return false;
       }
-      boolean matches = batch.maxTimestamp() >= part.timestampMs();
+      boolean matches = batch.maxTimestamp() >= timestampMs;
       if (matches && indexed > segment.base() && batch.baseOffset() <= indexed) {
         // The time index has no checksum. The lookup is repeated with a rebuilt index.
         throw BatchCursor.corrupt(
             file, batch.position(), "the timestamp contradicts the time index");
       }
       if (matches && batch.endOffset() > part.start() && !BatchTimes.isEmpty(batch)) {
-        found = records.firstOf(file, batch, part.timestampMs());
+        found = records.firstOf(file, batch, timestampMs);
       } else {
         batch.verifyIfNearStart(); // a corrupt timestamp or record count would hide the batch
       }
@@ -166,8 +196,8 @@ public final class TimeLookup {
     private final boolean hasAllTimes = segment.indexes().hasAllTimes();
     private TimedOffset best = Segment.NO_TIME;
 
-    NewestScan(Part part, IndexSearch indexes) {
-      super(part, indexes);
+    NewestScan(Newest search, IndexSearch indexes) {
+      super(search, indexes);
     }
 
     @Override
