@@ -6,6 +6,7 @@ import io.dure.rpc.PeerRequest.CommittedMetadataEnd;
 import io.dure.rpc.PeerRequest.QuorumEpoch;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.peer.BrokerRequests;
+import io.dure.runtime.peer.EpochTally;
 import io.dure.runtime.peer.RequestHandlers;
 import java.util.List;
 import java.util.Optional;
@@ -15,37 +16,12 @@ import java.util.function.Consumer;
  * Reports the end of the committed metadata for a {@link MetadataCatchUp}. Accessed only from the
  * metadata loop.
  *
- * <p>A controller may have been replaced while it was paused or partitioned. It therefore responds
- * only if a majority of the voters has adopted no newer epoch, as in Raft's read index.
+ * <p>The controller responds only after the voters have {@linkplain EpochTally confirmed} its
+ * epoch.
  */
 public record ControllerCheck(LoopContext context, MetadataHost metadata, BrokerRequests requests) {
   /** Shorter than a catch-up, which can then turn to the next controller. */
   private static final long TIMEOUT_MS = MetadataCatchUp.TIMEOUT_MS / 2;
-
-  /** The responses to one check. */
-  private static final class Tally {
-    private final Consumer<Boolean> done;
-    private int missing;
-    private int pending;
-    private boolean isDecided;
-
-    Tally(int voters, Consumer<Boolean> done) {
-      this.done = done;
-      this.missing = voters / 2 + 1;
-      this.pending = voters;
-    }
-
-    void count(boolean agrees) {
-      pending--;
-      if (agrees) {
-        missing--;
-      }
-      if (!isDecided && (missing == 0 || pending < missing)) {
-        isDecided = true;
-        done.accept(missing == 0);
-      }
-    }
-  }
 
   public void registerWith(RequestHandlers controllerHandlers, RequestHandlers brokerHandlers) {
     controllerHandlers.register(CommittedMetadataEnd.class, (_, respond) -> check(respond));
@@ -54,11 +30,12 @@ public record ControllerCheck(LoopContext context, MetadataHost metadata, Broker
 
   private void check(Consumer<Optional<CommittedMetadataEnd.Response>> respond) {
     var end = new CommittedMetadataEnd.Response(metadata.highWatermark());
-    int epoch = metadata.ledEpoch();
     List<NodeId> voters = metadata.quorum().voters();
     var tally =
-        new Tally(
+        new EpochTally(
+            metadata.ledEpoch(),
             voters.size(),
+            voters.size() / 2 + 1,
             isConfirmed -> respond.accept(isConfirmed ? Optional.of(end) : Optional.empty()));
     long deadlineMs = context.clock().nowMs() + TIMEOUT_MS;
     for (NodeId voter : voters) {
@@ -67,7 +44,7 @@ public record ControllerCheck(LoopContext context, MetadataHost metadata, Broker
           new QuorumEpoch(),
           deadlineMs,
           context.loop(),
-          response -> tally.count(response.filter(it -> it.epoch() <= epoch).isPresent()));
+          response -> tally.count(response.map(QuorumEpoch.Response::epoch)));
     }
   }
 

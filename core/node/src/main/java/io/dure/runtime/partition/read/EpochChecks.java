@@ -9,14 +9,13 @@ import io.dure.rpc.PeerRequest.AdoptedEpochs;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.runtime.peer.BrokerRequests;
+import io.dure.runtime.peer.EpochTally;
 import io.dure.runtime.states.ReplicaStates;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -25,10 +24,7 @@ import java.util.function.Consumer;
  * partitions' event loop, except for {@link #respond}.
  *
  * <p>Any leader, current or not, may serve committed records, but only the current leader knows the
- * log end. This leader may have been replaced while it was paused or partitioned, so it queries the
- * replicas for their adopted epoch, as in Raft's read index. An election needs a response from at
- * least one replica of every commit quorum. If a commit quorum has not adopted a newer epoch after
- * a read began, no other leader can have served later records to that reader.
+ * log end. The replicas must therefore {@linkplain EpochTally confirm} its epoch first.
  *
  * <p>All checks of one loop turn are batched into one request per node.
  */
@@ -36,31 +32,13 @@ public final class EpochChecks {
   /** The time to wait for enough responses before the client must retry. */
   private static final long TIMEOUT_MS = 2_000;
 
-  /**
-   * The maximum number of partitions in in-flight requests. Beyond this limit clients must retry.
-   */
-  private static final int MAX_IN_FLIGHT = 100_000;
+  /** The maximum number of epochs that are being requested. Beyond it, clients must retry. */
+  private static final int MAX_IN_FLIGHT = 200_000;
 
   /** The check of one partition in one turn of the loop. */
-  private static final class Check {
-    private final Appointment appointment;
-    private final Set<NodeId> agreed = new HashSet<>();
-    private final List<Consumer<Boolean>> waiting = new ArrayList<>(1);
-    private int pendingResponses;
-
-    Check(Appointment appointment) {
-      this.appointment = appointment;
-    }
-
-    boolean isConfirmed() {
-      return appointment.replicas().stream().filter(agreed::contains).count()
-          >= appointment.commitQuorum();
-    }
-
-    void complete(boolean confirmed) {
-      List<Consumer<Boolean>> callbacks = List.copyOf(waiting);
-      waiting.clear();
-      callbacks.forEach(each -> each.accept(confirmed));
+  private record Check(Appointment appointment, List<Consumer<Boolean>> waiting) {
+    void complete(boolean isConfirmed) {
+      waiting.forEach(each -> each.accept(isConfirmed));
     }
   }
 
@@ -101,7 +79,7 @@ public final class EpochChecks {
       if (check != null) {
         check.complete(false);
       }
-      check = new Check(appointment);
+      check = new Check(appointment, new ArrayList<>(1));
       next.put(host.id(), check);
     }
     check.waiting.add(done);
@@ -110,50 +88,36 @@ public final class EpochChecks {
   private void requestAll() {
     Map<PartitionId, Check> batch = next;
     next = new LinkedHashMap<>();
-    Map<NodeId, List<PartitionId>> partitionsByNode = new TreeMap<>();
+    Map<NodeId, Map<PartitionId, EpochTally>> talliesByNode = new TreeMap<>();
     batch.forEach((partition, check) -> {
-      for (NodeId replica : check.appointment.replicas()) {
+      Appointment led = check.appointment();
+      var tally =
+          new EpochTally(led.epoch(), led.replicas().size(), led.commitQuorum(), check::complete);
+      for (NodeId replica : led.replicas()) {
         if (replica.equals(context.settings().self())) {
-          check.agreed.add(replica);
+          tally.count(Optional.of(led.epoch()));
         } else {
-          check.pendingResponses++;
-          partitionsByNode.computeIfAbsent(replica, _ -> new ArrayList<>()).add(partition);
+          talliesByNode.computeIfAbsent(replica, _ -> new LinkedHashMap<>()).put(partition, tally);
         }
       }
     });
-    inFlight += batch.size();
-    long deadlineMs = context.clock().nowMs() + TIMEOUT_MS;
-    partitionsByNode.forEach((node, partitions) -> {
-      List<Check> checks = partitions.stream().map(batch::get).toList();
-      brokerRequests.request(
-          node,
-          new AdoptedEpochs(partitions),
-          deadlineMs,
-          context.loop(),
-          response -> onResponse(node, checks, response.map(it -> it.epochs()).orElse(List.of())));
-    });
+    talliesByNode.forEach(this::request);
   }
 
-  private void onResponse(NodeId node, List<Check> checks, List<Optional<Integer>> epochs) {
-    for (int i = 0; i < checks.size(); i++) {
-      Check check = checks.get(i);
-      if (i < epochs.size()
-          && epochs.get(i).filter(epoch -> epoch <= check.appointment.epoch()).isPresent()) {
-        check.agreed.add(node);
-        if (check.isConfirmed()) {
-          check.complete(true);
-        }
-      }
-      onResponseCounted(check);
-    }
-  }
-
-  private void onResponseCounted(Check check) {
-    check.pendingResponses--;
-    if (check.pendingResponses == 0) {
-      inFlight--;
-      check.complete(false); // fails the callers that are still waiting
-    }
+  private void request(NodeId node, Map<PartitionId, EpochTally> tallies) {
+    inFlight += tallies.size();
+    brokerRequests.request(
+        node,
+        new AdoptedEpochs(List.copyOf(tallies.keySet())),
+        context.clock().nowMs() + TIMEOUT_MS,
+        context.loop(),
+        response -> {
+          inFlight -= tallies.size();
+          var epochs = response.map(AdoptedEpochs.Response::epochs).orElse(List.of()).iterator();
+          for (EpochTally tally : tallies.values()) {
+            tally.count(epochs.hasNext() ? epochs.next() : Optional.empty());
+          }
+        });
   }
 
   /**
