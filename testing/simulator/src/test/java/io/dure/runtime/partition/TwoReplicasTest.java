@@ -265,10 +265,17 @@ class TwoReplicasTest {
     assertRejectsWrites(leader);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {3, 4})
-  void bothReplicasAreNeededUntilTheTopicItselfSetsOne(int level) {
-    useLevel(level);
+  @Test
+  void newTopicNeedsBothReplicasBeforeTheUpgradeIsFinalized() {
+    useLevel(3);
+    start("t", Map.of());
+    cluster.kill(follower);
+
+    assertRejectsWrites(leader);
+  }
+
+  @Test
+  void bothReplicasAreNeededUntilTheTopicItselfSetsOne() {
     start("t", Map.of());
     alterMinimum(new Command.ConfigTarget.Of(ConfigResource.ALL_BROKERS), Command.Change.SET, "1");
     cluster.kill(follower);

@@ -86,6 +86,10 @@ final class NodeProcesses {
     given.putAll(settings);
   }
 
+  int initialDureVersion() {
+    return initialDureVersion;
+  }
+
   void setInitialDureVersion(int level) {
     initialDureVersion = level;
   }

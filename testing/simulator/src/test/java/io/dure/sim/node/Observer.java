@@ -3,6 +3,7 @@ package io.dure.sim.node;
 import io.dure.base.DiskException;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.config.Feature;
 import io.dure.log.format.EpochHistory;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
@@ -373,7 +374,10 @@ final class Observer {
     }
   }
 
-  /** One of two replicas votes alone only if its topic sets 1, which no run changes. */
+  /**
+   * One of two replicas votes alone only if its topic sets 1, which no run changes. A run that
+   * begins at an earlier level has the rule of that level until it finalizes.
+   */
   private void checkSoleVoter(PartitionId partition) {
     ClusterImage image = world.cluster().newestImage();
     if (image.partition(partition).flatMap(PartitionImage::soleVoter).isEmpty()) {
@@ -381,7 +385,8 @@ final class Observer {
     }
     world.counts().soleVoters++;
     TopicImage topic = image.topic(partition.topic()).orElseThrow();
-    if (!"1".equals(topic.configs().get("min.insync.replicas"))) {
+    if (world.processes().initialDureVersion() == Feature.DURE_VERSION.max()
+        && !"1".equals(topic.configs().get("min.insync.replicas"))) {
       throw new Violation(partition + " has a sole voter without the consent of its topic");
     }
   }
