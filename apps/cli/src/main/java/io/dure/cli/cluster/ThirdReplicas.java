@@ -89,13 +89,13 @@ record ThirdReplicas(List<String> topics, long bytes) {
       return List.of();
     }
     return List.of(
-        "The balancer then adds a third replica to %s, which copies about %s: %s%s"
+        "Found %s with two replicas, of about %s per replica: %s%s"
             .formatted(
                 Plural.count(topics.size(), "topic"),
                 Bytes.text(bytes),
                 String.join(", ", topics.subList(0, Math.min(MAX_NAMES, topics.size()))),
                 topics.size() > MAX_NAMES ? ", …" : ""),
-        "It needs three brokers, stays within their disk limit, and skips manual assignments.",
+        "After finalizing, the balancer adds a third replica, except to manually assigned partitions. It needs three brokers, and stays within their disk limit.",
         "Until it has three replicas, such a topic rejects writes while one of two is offline.",
         "To keep two replicas, first run: %s config set topic NAME min.insync.replicas=N"
             .formatted(DURE),
