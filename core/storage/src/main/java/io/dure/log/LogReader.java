@@ -28,14 +28,18 @@ final class LogReader {
    * Reads complete batches, starting with the batch that contains {@code offset}. The first batch
    * is returned regardless of its size, followed by as many as fit in {@code maxBytes}. All batches
    * end at or before {@code endExclusive}; the slice is empty if no batch qualifies. Headers are
-   * always verified, and checksums are verified for batches that this process did not write to the
-   * page cache, unless they are in the tail cache.
+   * always verified, and so are checksums, unless the batches have just been appended or verified,
+   * or are in the tail cache.
    *
    * @throws io.dure.base.DiskException if a batch is corrupt
    */
   LogSlice read(long offset, int maxBytes, long endExclusive) {
     LogSlice slice = locate(offset, maxBytes, endExclusive);
-    logState.segments.get(logState.indexOf(offset)).verify(slice, logState.history());
+    if (slice.sizeBytes() > 0) {
+      Segment segment = logState.segments.get(logState.indexOf(offset));
+      segment.advanceTime(logState.nowMs());
+      segment.verify(slice, logState.history());
+    }
     return slice;
   }
 

@@ -44,6 +44,9 @@ public final class LogState {
   /** The same timeout when the process is low on file descriptors. */
   public static final long UNUSED_LOW_DESCRIPTORS_MS = 20_000;
 
+  /** For this long after an append, the recent appends are assumed to be in memory. */
+  private static final long JUST_APPENDED_MS = 100;
+
   final LogFiles files;
   final Disk disk;
   final String directory;
@@ -72,6 +75,9 @@ public final class LogState {
   /** See {@link DamagedRanges}. */
   List<Damage> damages = List.of();
 
+  /** The damaged ranges that no replica has provided. */
+  List<Damage> unrepairable = List.of();
+
   /** The view for which removed segments stay open. */
   Optional<LogView> pinned = Optional.empty();
 
@@ -88,6 +94,7 @@ public final class LogState {
   private long cleanedEnd;
   private long generation;
   private long activeSinceMs;
+  private long appendedMs;
   private long unusedSinceMs = Long.MIN_VALUE;
   private Optional<UnreadableBatch> unreadable = Optional.empty();
   private boolean unreadableReported;
@@ -144,6 +151,22 @@ public final class LogState {
   /** Returns the recent append that starts exactly at {@code offset}. */
   Optional<RecentAppends.Entry> recentAt(long offset) {
     return recent.flatMap(appends -> appends.startingAt(offset));
+  }
+
+  /** Returns whether a reader at {@code offset} keeps up with a producer. */
+  boolean isJustAppended(long offset) {
+    return recentAt(offset).isPresent() && nowMs() - appendedMs < JUST_APPENDED_MS;
+  }
+
+  /** Records the time of an append, and returns it. */
+  long onAppend() {
+    appendedMs = nowMs();
+    return appendedMs;
+  }
+
+  /** Returns the monotonic time, which stands still in a log without a clock. */
+  long nowMs() {
+    return time.isPresent() ? time.get().getAsLong() : 0;
   }
 
   void time(LongSupplier nowMs) {

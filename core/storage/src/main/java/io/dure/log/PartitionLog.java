@@ -341,11 +341,12 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   /**
-   * Returns the range to load before {@link #read} can run without waiting for the device. Recent
-   * appends are assumed to be in memory, which spares readers at the end of the log the query.
+   * Returns the range to load before {@link #read} can run without waiting for the device. Records
+   * that have just been appended are assumed to be in memory, which spares readers at the end of
+   * the log the query.
    */
   public Optional<UncachedRange> uncached(long offset, int maxBytes) {
-    if (offset < startOffset() || offset >= endOffset() || logState.recentAt(offset).isPresent()) {
+    if (offset < startOffset() || offset >= endOffset() || logState.isJustAppended(offset)) {
       return Optional.empty();
     }
     Segment segment = logState.segments.get(logState.indexOf(offset));

@@ -4,14 +4,27 @@ import io.dure.log.format.BatchFormat;
 import io.dure.log.format.EpochHistory;
 
 /**
- * Tracks which bytes of a segment are known to match their checksums: the bytes that this process
- * has appended through the page cache or recovered, those in the tail cache, and the most recently
- * read range. Reads are served directly from the file, so all other bytes are verified first.
- * Header fields that the checksum does not cover are verified on every read; see {@link
- * BatchCursor}. Confined to the log's event loop.
+ * Tracks which bytes of a segment are known to match their checksums. Reads are served directly
+ * from the file, so all other bytes are verified first. Header fields that the checksum does not
+ * cover are verified on every read; see {@link BatchCursor}.
+ *
+ * <p>The page cache may drop a page at any time, and any reader or the readahead may bring a
+ * changed one back unnoticed. Only the bytes in the tail cache are therefore trusted indefinitely.
+ * Those that this process has appended through the page cache are trusted for one to three periods,
+ * which spares consumers at the end of the log the verification, and the most recently verified
+ * range until the end of the period. Confined to the log's event loop.
  */
 final class ReadCheck {
+  private static final long PERIOD_MS = 1_000;
+
+  /** The position from which the appended bytes are trusted. */
   private int appendedFrom;
+
+  private long periodStartMs;
+
+  /** The size of the segment at {@link #periodStartMs}. */
+  private int periodFrom;
+
   private int readFrom;
   private int readTo;
 
@@ -31,8 +44,30 @@ final class ReadCheck {
    */
   void truncateTo(int position) {
     appendedFrom = Math.min(appendedFrom, position);
+    periodFrom = Math.min(periodFrom, position);
+    forgetRead();
+  }
+
+  private void forgetRead() {
     readFrom = 0;
     readTo = 0;
+  }
+
+  /** Ends the trust that has expired. Called before each append and each verification. */
+  void advanceTime(long nowMs, int sizeBytes) {
+    long elapsedMs = Math.abs(nowMs - periodStartMs);
+    if (elapsedMs >= PERIOD_MS) {
+      appendedFrom = elapsedMs < 2 * PERIOD_MS ? Math.max(appendedFrom, periodFrom) : sizeBytes;
+      periodStartMs = nowMs;
+      periodFrom = sizeBytes;
+      forgetRead();
+    }
+  }
+
+  /** Records that bytes before {@code end} have to be read from the device. */
+  void onUncached(int end) {
+    appendedFrom = Math.max(appendedFrom, end);
+    forgetRead();
   }
 
   /**

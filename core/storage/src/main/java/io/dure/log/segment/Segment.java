@@ -319,6 +319,11 @@ public final class Segment {
     allocatedBytes = settings.segmentBytes();
   }
 
+  /** See {@link ReadCheck#advanceTime}. */
+  public void advanceTime(long nowMs) {
+    readCheck.advanceTime(nowMs, sizeBytes);
+  }
+
   /** See {@link ReadCheck#verify}. */
   public void verify(LogSlice slice, EpochHistory history) {
     readCheck.verify(slice, history);
@@ -420,9 +425,11 @@ public final class Segment {
                 .search()
                 .endOfRead(offset, maxBytes, settings.indexIntervalBytes());
     int count = (int) Math.min(sizeBytes - from, end + BatchCursor.MAX_READ_BYTES - from);
-    return count <= 0 || file().isCached(from, count)
-        ? Optional.empty()
-        : Optional.of(new UncachedRange(file(), from, count));
+    if (count <= 0 || file().isCached(from, count)) {
+      return Optional.empty();
+    }
+    readCheck.onUncached(from + count);
+    return Optional.of(new UncachedRange(file(), from, count));
   }
 
   /** Returns a cursor that starts at or before the batch that contains {@code offset}. */
