@@ -235,7 +235,7 @@ final class RecoverMetadata {
     return nodes.stream().map(node -> "" + node.value()).collect(Collectors.joining(", "));
   }
 
-  /** A startup sets a corrupt log aside, and a recovery without it would delete every topic. */
+  /** A startup sets a corrupt log aside, and a recovery without it would lose every topic. */
   private void checkSetAsideLog(FileDisk disk, Found found, CommandOutput commandOutput)
       throws ConfigException {
     Optional<Path> setAside =
@@ -277,8 +277,8 @@ final class RecoverMetadata {
       commandOutput.line(
           "With --yes-lose-data, broker %d becomes the only voter, with a new cluster ID."
               + " Metadata changes from offset %d on are lost: topic creations%nand deletions,"
-              + " settings, leaders and replica assignments. Topics unknown to this broker are"
-              + " deleted with their records. No changes were made.",
+              + " settings, leaders and replica assignments. The directories of topics unknown to"
+              + " this broker are renamed to *.kept. No changes were made.",
           meta.node().value(), found.end());
       return;
     }
@@ -295,6 +295,7 @@ final class RecoverMetadata {
                     found.end(),
                     ids(found.voters()),
                     ClusterIds.text(recovered)));
+    StrayDirectories.beginRecovery(disk, clock.wallMs());
     // Write the identity first, so that the broker cannot win an election with the old log if the
     // recovery is interrupted.
     meta.withCluster(recovered).withVoters(List.of(meta.node())).write(disk);
@@ -345,7 +346,8 @@ final class RecoverMetadata {
       commandOutput.line(
           "With --yes-lose-data, this broker discards its metadata and follows broker %d at"
               + " %s as a member of cluster %s. It keeps its%npartition replicas, except those of"
-              + " topics unknown to that cluster, which are deleted. No changes were made.",
+              + " topics unknown to that cluster, which are renamed to *.kept. No changes"
+              + " were made.",
           target.node().value(), target.address(), ClusterIds.text(target.cluster()));
       return;
     }
@@ -360,6 +362,7 @@ final class RecoverMetadata {
                     found.end(),
                     target.node().value(),
                     ClusterIds.text(target.cluster())));
+    StrayDirectories.beginRecovery(disk, new SystemClock().wallMs());
     meta.withCluster(target.cluster())
         .withVoters(List.of(target.node()))
         .withMembers(Map.of(target.node(), target.address()))

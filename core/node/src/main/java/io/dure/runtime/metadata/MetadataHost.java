@@ -333,6 +333,9 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
     published.onTick(nowMs, quorum.inContactSinceMs());
     status = currentStatus();
     scrub.onTick(nowMs);
+    if (snapshotter.takeSecondCopyIfDue(nowMs)) {
+      groupCommitLog.durability().storeEnd(); // as for any snapshot; see CommitApplier
+    }
     context.loop().schedule(TICK_MS, this::tick);
   }
 
@@ -489,10 +492,9 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
 
   public void close(Runnable then) {
     closed = true;
-    snapshotter.close();
     applier.close();
     controller.depose();
     controller.onTruncated(0);
-    groupCommitLog.close(then);
+    snapshotter.close(() -> groupCommitLog.close(then));
   }
 }

@@ -12,6 +12,7 @@ import io.dure.runtime.metadata.MetadataSnapshots.Encoded;
 import io.dure.runtime.metadata.MetadataSnapshots.Stored;
 import io.dure.runtime.metadata.SnapshotTransfer.DelayedReset;
 import io.dure.runtime.peer.PeerMessage;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -26,6 +27,11 @@ final class MetadataSnapshotter {
   /** The configured interval between snapshots applies to each this many partitions. */
   private static final int PARTITIONS_PER_INTERVAL = 20_000;
 
+  /** A sole voter's delay from a change to its snapshot, for each this many partitions. */
+  private static final long SECOND_COPY_MS = 1_000;
+
+  private static final int PARTITIONS_PER_SECOND_COPY = 2_000;
+
   private final LoopContext context;
   private final GroupCommitLog groupCommitLog;
   private final MetadataSnapshots snapshots;
@@ -36,6 +42,9 @@ final class MetadataSnapshotter {
 
   /** The end offset (exclusive) that the newest durable snapshot covers. */
   private long end;
+
+  /** The last time at which the image needed no second copy. */
+  private long coveredMs;
 
   private boolean writing;
   private Optional<DelayedReset> delayedReset = Optional.empty();
@@ -62,6 +71,7 @@ final class MetadataSnapshotter {
     this.snapshots = snapshots;
     this.transfer = new SnapshotTransfer(context, snapshots);
     this.end = end;
+    this.coveredMs = context.clock().nowMs();
     this.image = image;
     this.replica = replica;
     this.install = install;
@@ -78,6 +88,32 @@ final class MetadataSnapshotter {
     long keepFrom = end;
     take(() -> dropLogBefore(keepFrom));
     return true;
+  }
+
+  /**
+   * Gives a sole voter a second copy of its recent changes, because one corrupt record would
+   * otherwise cost all later ones. Returns true if a snapshot was started.
+   */
+  boolean takeSecondCopyIfDue(long nowMs) {
+    if (writing || !needsSecondCopy()) {
+      coveredMs = nowMs;
+      return false;
+    }
+    int delays = 1 + image.get().partitionCount() / PARTITIONS_PER_SECOND_COPY;
+    if (nowMs - coveredMs < SECOND_COPY_MS * delays) {
+      return false;
+    }
+    // A learner that has received an earlier snapshot needs the log, so it is trimmed rarely.
+    long start = groupCommitLog.log().startOffset();
+    long records = context.settings().get(StorageKeys.SNAPSHOT_RECORDS);
+    long keepFrom = isDue(image.get(), start, 2 * records) ? end : start;
+    take(() -> dropLogBefore(keepFrom));
+    return true;
+  }
+
+  private boolean needsSecondCopy() {
+    return image.get().endOffset() > end
+        && image.get().voters().equals(List.of(context.settings().self()));
   }
 
   /**
@@ -199,7 +235,13 @@ final class MetadataSnapshotter {
     }
   }
 
-  void close() {
+  /** Runs {@code then} once a sole voter's last changes are in a snapshot. */
+  void close(Runnable then) {
     closed = true;
+    if (needsSecondCopy()) {
+      take(then);
+    } else {
+      then.run();
+    }
   }
 }

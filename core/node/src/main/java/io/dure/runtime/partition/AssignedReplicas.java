@@ -23,6 +23,7 @@ import io.dure.runtime.settings.LogSettingsFactory;
 import io.dure.runtime.settings.NodeSettings;
 import io.dure.runtime.states.UnreadableFileRewrite;
 import io.dure.runtime.storage.PartitionDirectories;
+import io.dure.runtime.storage.StrayDirectories;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -201,12 +202,14 @@ final class AssignedReplicas {
         }
       }
     }
+    // A recovery may have lost the record that added a partition or assigned a replica.
+    boolean isAssignmentSure = !StrayDirectories.followsRecovery(context.disk());
     for (PartitionDirectories.PartitionDirectory partitionDirectory :
         PartitionDirectories.listExcept(wanted, context.disk())) {
       if (!owned.test(partitionDirectory.id())) {
         continue;
       }
-      if (newer.topic(partitionDirectory.id().topic()).isPresent()) {
+      if (isAssignmentSure && newer.topic(partitionDirectory.id().topic()).isPresent()) {
         removal.deleteUnopened(partitionDirectory.directory(), partitionDirectory.id());
       } else {
         removal.setAsideUnopened(

@@ -86,10 +86,7 @@ public final class ReplicaRemoval {
               backgroundTasks.submit(
                   () ->
                       StrayDirectories.trySetAside(
-                          disk,
-                          directory,
-                          wallMs,
-                          "its topic ID does not belong to any known topic"),
+                          disk, directory, wallMs, "the metadata does not have this replica"),
                   loop,
                   () -> released(directory, partition)));
     }

@@ -70,6 +70,7 @@ public final class PartitionDirectories {
    */
   public static boolean mayHoldRecords(Disk disk) {
     return !StrayDirectories.list(disk).isEmpty()
+        || disk.list("").stream().anyMatch(StrayDirectories::isKept)
         || disk.list("").stream().anyMatch(name -> !name.equals(METADATA) && isPartitionName(name));
   }
 

@@ -11,31 +11,77 @@ import org.slf4j.LoggerFactory;
 /**
  * Handles partition directories that are not in the metadata or have no readable {@code
  * partition.metadata}. They are renamed and retained for a few days, because the metadata may be
- * incomplete. Stateless; callable from any thread.
+ * incomplete. After a recovery of the metadata they are kept until an operator removes them,
+ * because a lost metadata record is no evidence that their records were deleted. Stateless;
+ * callable from any thread.
  */
 public final class StrayDirectories {
   private static final Logger LOG = LoggerFactory.getLogger(StrayDirectories.class);
   private static final String SUFFIX = ".stray";
+  private static final String KEPT_SUFFIX = ".kept";
+
+  /** The empty stray directory that marks a recent recovery. It expires like the others. */
+  private static final String RECOVERY_MARK = "metadata-recovery";
 
   /** The retention time, which is long enough for an operator to notice after a weekend. */
   static final long RETENTION_MS = 3 * 86_400_000L;
 
   private StrayDirectories() {}
 
-  /** Renames a directory. The new name contains its expiration time. */
+  /** Renames a directory. The new name contains its expiration time, unless it is kept. */
   public static void setAside(Disk disk, String directory, long wallMs, String why) {
-    String name = directory + "." + (wallMs + RETENTION_MS) + SUFFIX;
-    while (disk.exists(name)) {
-      name = "again." + name;
+    // The next recovery looks for a metadata log among the stray directories.
+    if (followsRecovery(disk) && !directory.equals(PartitionDirectories.METADATA)) {
+      String name = rename(disk, directory, directory + "." + wallMs + KEPT_SUFFIX);
+      LOG.warn("moved {} to {}, where it stays until you remove it: {}", directory, name, why);
+      return;
     }
-    disk.rename(directory, name);
-    disk.flushDirectory("");
+    String name = rename(disk, directory, expiringName(directory, wallMs));
     LOG.warn(
         "moved {} to {}, where it is retained for {} hours: {}",
         directory,
         name,
         RETENTION_MS / 3_600_000,
         why);
+  }
+
+  private static String expiringName(String directory, long wallMs) {
+    return directory + "." + (wallMs + RETENTION_MS) + SUFFIX;
+  }
+
+  private static String rename(Disk disk, String directory, String wanted) {
+    String name = wanted;
+    while (disk.exists(name)) {
+      name = "again." + name;
+    }
+    disk.rename(directory, name);
+    disk.flushDirectory("");
+    return name;
+  }
+
+  /**
+   * Keeps the directories that have been set aside, and those that will be until the broker has
+   * served with the recovered metadata. Called before a recovery changes anything. Durable on
+   * return.
+   */
+  public static void beginRecovery(Disk disk, long wallMs) {
+    for (String name : list(disk)) {
+      if (!name.startsWith(RECOVERY_MARK + ".")) {
+        rename(disk, name, name.substring(0, name.length() - SUFFIX.length()) + KEPT_SUFFIX);
+      }
+    }
+    disk.createDirectory(expiringName(RECOVERY_MARK, wallMs));
+    disk.flushDirectory("");
+  }
+
+  /** Returns whether the metadata may lack records, because it has recently been recovered. */
+  public static boolean followsRecovery(Disk disk) {
+    return newestOf(disk, RECOVERY_MARK).isPresent();
+  }
+
+  /** Returns whether a name is that of a directory that only an operator removes. */
+  public static boolean isKept(String name) {
+    return name.endsWith(KEPT_SUFFIX);
   }
 
   static List<String> list(Disk disk) {
