@@ -48,6 +48,7 @@ import io.dure.rpc.CompactionBacklog;
 import io.dure.rpc.ConsoleRequest;
 import io.dure.rpc.ConsoleRequest.Backlog;
 import io.dure.rpc.ConsoleRequest.From;
+import io.dure.rpc.CorruptRange;
 import io.dure.rpc.Denial;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorReport;
@@ -133,6 +134,8 @@ public final class FakeNode
   public volatile List<QueueProblem> queueProblems = List.of();
   public volatile Map<NodeId, CompactionBacklog> compaction = Map.of();
   public volatile Map<NodeId, List<String>> failedReplicas = Map.of();
+  public volatile Map<NodeId, List<CorruptRange>> corruptRanges = Map.of();
+  public volatile Map<NodeId, Integer> keptDirectories = Map.of();
   public volatile Map<NodeId, Long> clocksAheadMs = Map.of();
 
   /** The time that passes after a node has determined its status. */
@@ -429,7 +432,9 @@ public final class FakeNode
         queueProblems,
         Optional.of("0.2.0"),
         List.of(),
-        Optional.ofNullable(compaction.get(node)));
+        Optional.ofNullable(compaction.get(node)),
+        corruptRanges.getOrDefault(node, List.of()),
+        Optional.ofNullable(keptDirectories.get(node)));
   }
 
   @Override

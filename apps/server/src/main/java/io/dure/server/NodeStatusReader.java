@@ -10,8 +10,10 @@ import io.dure.rpc.NodeStatus;
 import io.dure.runtime.Node;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.storage.FileDisk;
+import io.dure.runtime.storage.StrayDirectories;
 import io.dure.share.ShareFeature;
 import io.dure.text.Version;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,8 +60,11 @@ record NodeStatusReader(
     node.collectMetrics(Runnable::run, it -> compaction.complete(Optional.of(it.compaction())));
     var failures = new CompletableFuture<List<Partitions.Failure>>();
     node.partitions().failures(Runnable::run, failures::complete);
+    List<Partitions.Failure> all =
+        failures.completeOnTimeout(List.of(), LOOPS_WAIT_MS, TimeUnit.MILLISECONDS).join();
     List<String> failed =
-        failures.completeOnTimeout(List.of(), LOOPS_WAIT_MS, TimeUnit.MILLISECONDS).join().stream()
+        all.stream()
+            .filter(it -> it.corruptRanges().isEmpty())
             .map(Partitions.Failure::directory)
             .sorted()
             .toList();
@@ -85,6 +90,13 @@ record NodeStatusReader(
         List.copyOf(queues),
         Optional.of(Version.TEXT),
         peers.failures(),
-        compaction.join());
+        compaction.join(),
+        all.stream()
+            .flatMap(it -> it.corruptRanges().stream())
+            .sorted(Comparator.comparing(it -> !it.isOnLeader()))
+            .limit(NodeStatus.MAX_LISTED)
+            .toList(),
+        Optional.of(
+            (int) dataDirectory.list("").stream().filter(StrayDirectories::isKept).count()));
   }
 }

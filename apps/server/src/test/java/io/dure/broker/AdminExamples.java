@@ -152,6 +152,7 @@ final class AdminExamples {
         of(_ -> new AdminRequest.ReadAuditLog(0, 1, Optional.empty(), Optional.empty(), 1), alter),
         of(_ -> new AdminRequest.DescribeBalance(), describe),
         of(_ -> new AdminRequest.CreateJoinToken(45, Optional.of(2)), alter),
+        of(_ -> new AdminRequest.GiveUpRecords(SELF, TOPIC, 0, 5, 7), alter),
         of(_ -> new AdminRequest.ListJoinTokens(), alter),
         of(_ -> new AdminRequest.RevokeJoinToken("0123456789abcdef", Optional.empty()), alter),
         of(_ -> new AdminRequest.DescribeAuthorities(), describe),

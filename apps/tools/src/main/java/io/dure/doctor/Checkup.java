@@ -64,6 +64,7 @@ public final class Checkup {
     checkup.addresses();
     checkup.findings.addAll(PartitionCheck.of(observations, checkup.live, brokenLinks));
     checkup.disks();
+    checkup.findings.addAll(DamageCheck.of(observations));
     checkup.distribution();
     checkup.findings.addAll(QuotaCheck.of(observations));
     checkup.noteTopics(Code.ACKNOWLEDGED_UNFLUSHED, Partition::unflushed);

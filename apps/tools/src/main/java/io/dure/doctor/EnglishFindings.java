@@ -169,6 +169,18 @@ final class EnglishFindings {
                   + " run "
                   + DURE
                   + " broker decommission {broker}.");
+      case REPLICA_CORRUPT ->
+          new FindingText(
+              "Broker {broker} has {count} corrupt {count:range|ranges} of records that it has not"
+                  + " repaired yet: {partitions}.",
+              "The broker copies the records from another replica, so start the brokers of offline"
+                  + " replicas. Check its disk (dmesg, smartctl). Its log has the offsets.");
+      case DIRECTORIES_KEPT ->
+          new FindingText(
+              "Broker {broker} has {count} partition {count:directory|directories} that the recovered"
+                  + " metadata does not know.",
+              "Their names end in .kept, and they may have the only copy of their records. Save the"
+                  + " records that you need, and then remove them from the data directory.");
       case DISK_LOW ->
           new FindingText(
               "Broker {broker} is rejecting writes, or soon will, because its disk has only"
@@ -482,7 +494,10 @@ final class EnglishFindings {
       case RECORDS_UNREADABLE ->
           new FindingText(
               "Consumers cannot read the offsets {from} to {last} of {topic}-{index}.",
-              "{detail} Put the object back, or give up these records with: " + ACCEPT_DAMAGE);
+              "{detail} {onDisk:Start the brokers of offline replicas|Put the object back}, or give"
+                  + " up these records with: "
+                  + DURE
+                  + " {onDisk:broker|backup} accept-damage --topic={topic} --partition {index}");
       case BACKUP_DAMAGED ->
           new FindingText(
               "Restore points lack the offsets {from} to {last} of {topic}-{index}.",

@@ -45,6 +45,8 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     ADDRESS_TWICE,
     PROBE_FAILED,
     REPLICA_FAILED,
+    REPLICA_CORRUPT,
+    DIRECTORIES_KEPT,
     DISK_LOW,
     DISK_FULL,
     REPLICAS_WAIT_FOR_SPACE,

@@ -146,6 +146,15 @@ final class KoreanFindings {
                   + " 교체해야 한다면 "
                   + DURE
                   + " broker decommission {broker} 명령을 실행하세요.");
+      case REPLICA_CORRUPT ->
+          new FindingText(
+              "브로커 {broker}에 아직 복구되지 않은 손상된 레코드 구간이 {count}개 있습니다: {partitions}.",
+              "브로커가 다른 복제본에서 레코드를 복사하므로 오프라인 복제본의 브로커를 시작하세요."
+                  + " 디스크를 점검하세요(dmesg, smartctl). 오프셋은 브로커 로그에 있습니다.");
+      case DIRECTORIES_KEPT ->
+          new FindingText(
+              "복구된 메타데이터에 없는 파티션 디렉터리가 브로커 {broker}에 {count}개 있습니다.",
+              "이름이 .kept로 끝나며, 해당 레코드의 유일한 사본일 수 있습니다. 필요한 레코드를 저장한 뒤" + " 데이터 디렉터리에서 제거하세요.");
       case DISK_LOW ->
           new FindingText(
               "디스크 여유 공간이 {mib} MiB뿐이어서 {broker}번 브로커가 쓰기를 거부하고" + " 있거나 곧 거부합니다({folder}).",
@@ -425,7 +434,9 @@ final class KoreanFindings {
       case RECORDS_UNREADABLE ->
           new FindingText(
               "컨슈머가 {topic}-{index} 파티션의 오프셋 {from}~{last} 구간을 읽을 수 없습니다.",
-              "{detail} 객체를 원래 위치에 되돌려 놓거나, 해당 레코드를 포기하려면 실행하세요: " + ACCEPT_DAMAGE);
+              "{detail} {onDisk:오프라인 복제본의 브로커를 시작하거나|객체를 원래 위치에 되돌려 놓거나}, 해당 레코드를 포기하려면 실행하세요: "
+                  + DURE
+                  + " {onDisk:broker|backup} accept-damage --topic={topic} --partition {index}");
       case BACKUP_DAMAGED ->
           new FindingText(
               "복원 지점에 {topic}-{index} 파티션의 오프셋 {from}~{last} 구간이 없습니다.",

@@ -5,6 +5,7 @@ import io.dure.memory.MemoryUse;
 import io.dure.model.LinkFailure;
 import io.dure.model.MirrorProblem;
 import io.dure.model.QueueProblem;
+import io.dure.rpc.CorruptRange;
 import io.dure.text.QuotaWait;
 import java.util.List;
 import java.util.Map;
@@ -115,6 +116,7 @@ public record Observations(
    * @param certificateLeftMs the time until its certificate expires; negative if expired, empty
    *     without TLS
    * @param openToAll whether any remote client has unrestricted access
+   * @param keptDirectories the number of directories that it keeps after a recovery of the metadata
    */
   public record Broker(
       int id,
@@ -128,8 +130,11 @@ public record Observations(
       Optional<Map<Integer, Long>> unheard,
       List<LinkFailure> brokenLinks,
       Optional<Long> certificateLeftMs,
-      boolean openToAll) {
+      boolean openToAll,
+      List<CorruptRange> corruptRanges,
+      int keptDirectories) {
     public Broker {
+      corruptRanges = List.copyOf(corruptRanges);
       failedReplicas = List.copyOf(failedReplicas);
       unheard = unheard.map(Map::copyOf);
       brokenLinks = List.copyOf(brokenLinks);
@@ -158,7 +163,9 @@ public record Observations(
           unheard,
           List.of(),
           Optional.empty(),
-          false);
+          false,
+          List.of(),
+          0);
     }
 
     /** Creates a broker without failed replicas or link information. */

@@ -40,7 +40,7 @@ final class PartitionCheck {
       Observations observations, Set<Integer> live, List<BrokenLink> brokenLinks) {
     var check = new PartitionCheck(observations, live);
     check.availability();
-    check.followers(brokenLinks);
+    check.followers(brokenLinks, DamageCheck.unreadablePartitions(observations));
     return check.findings;
   }
 
@@ -111,13 +111,13 @@ final class PartitionCheck {
   /**
    * Finds online brokers on which at least half of the follower replicas are out of sync, which
    * indicates a slow disk or network. A replica whose link to its leader is broken does not count,
-   * because the link explains its lag.
+   * because the link explains its lag. Nor does one whose leader has corrupt records.
    */
-  private void followers(List<BrokenLink> brokenLinks) {
+  private void followers(List<BrokenLink> brokenLinks, Set<String> unreadable) {
     Map<Integer, Integer> followers = new TreeMap<>();
     Map<Integer, Integer> lagging = new TreeMap<>();
     for (Partition partition : partitions) {
-      if (partition.leader().isEmpty()) {
+      if (partition.leader().isEmpty() || unreadable.contains(partition.name())) {
         continue;
       }
       int leader = partition.leader().get();

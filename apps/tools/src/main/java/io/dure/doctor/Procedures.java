@@ -82,7 +82,9 @@ public final class Procedures {
           "docs/operate/troubleshooting.md#a-mirror-is-behind";
       case MIRROR_PROMOTION_BLOCKED -> "docs/reference/mirror.md#promotion";
       case MIRROR_NOT_COPIED -> "docs/reference/mirror.md#accepting-differences";
-      case RECORDS_UNREADABLE, BACKUP_DAMAGED, BACKUP_DAMAGE_UNLISTED ->
+      case RECORDS_UNREADABLE, REPLICA_CORRUPT -> "docs/operate/failures.md#corrupt-records";
+      case DIRECTORIES_KEPT -> "docs/operate/lost-majority.md#kept-directories";
+      case BACKUP_DAMAGED, BACKUP_DAMAGE_UNLISTED ->
           "docs/data/backup.md#repairing-or-accepting-damage";
       case BACKUP_FAILING,
           BACKUP_CHECK_FAILING,

@@ -98,7 +98,9 @@ class CheckupTest {
         Optional.empty(),
         List.of(),
         Optional.of(days * 86_400_000L + 1),
-        false);
+        false,
+        List.of(),
+        0);
   }
 
   private static QuotaWait produce(String user, long waitedMs, long overForMs) {
@@ -501,7 +503,9 @@ class CheckupTest {
             Optional.empty(),
             List.of(),
             Optional.empty(),
-            each.id() > 1));
+            each.id() > 1,
+            List.of(),
+            0));
 
     assertThat(onlyFinding())
         .isEqualTo(Finding.of(Code.OPEN_TO_ALL, Severity.LOW, "brokers", "2, 3"));

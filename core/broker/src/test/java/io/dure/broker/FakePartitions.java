@@ -355,6 +355,16 @@ public class FakePartitions implements Partitions {
     caller.execute(() -> done.accept(now));
   }
 
+  @Override
+  public void giveUp(
+      PartitionId partition,
+      long from,
+      long end,
+      Executor caller,
+      Consumer<Optional<String>> done) {
+    caller.execute(() -> done.accept(Optional.empty()));
+  }
+
   /** Reports a replica as offline after a disk failure. */
   void failed(PartitionId partition, String directory) {
     failures.add(new Failure(partition, directory, "Input/output error"));

@@ -15,6 +15,8 @@ public final class DiskException extends RuntimeException {
     FAILURE,
     /** Durable data cannot be read or differs from what was written. */
     CORRUPT,
+    /** Like {@link #CORRUPT}, and no other replica has provided the data. */
+    UNREPAIRABLE,
     /** The file system has no space for more bytes or files. */
     FULL,
     /** The process or the system has reached its limit of open files. */
@@ -56,6 +58,11 @@ public final class DiskException extends RuntimeException {
     return new DiskException(message, Kind.CORRUPT);
   }
 
+  /** Like {@link #corrupt}, for data that no other replica has provided. */
+  public static DiskException unrepairable(String message) {
+    return new DiskException(message, Kind.UNREPAIRABLE);
+  }
+
   /**
    * Creates an exception for a part of {@code file} that the device cannot read and that is
    * considered lost.
@@ -70,7 +77,12 @@ public final class DiskException extends RuntimeException {
   }
 
   public boolean isCorrupt() {
-    return kind == Kind.CORRUPT;
+    return kind == Kind.CORRUPT || kind == Kind.UNREPAIRABLE;
+  }
+
+  /** Returns whether the data is corrupt, and a retry is unlikely to find it repaired. */
+  public boolean isUnrepairable() {
+    return kind == Kind.UNREPAIRABLE;
   }
 
   /** Returns whether the file system was full. */

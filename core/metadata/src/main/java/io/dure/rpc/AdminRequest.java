@@ -43,6 +43,7 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
       case BackupAdminRequest.RestoreBackup it -> it.validateOnly();
       case BackupAdminRequest.PurgeFromBackup it -> it.validateOnly();
       case RedriveRecords _,
+          GiveUpRecords _,
           RemedyRecord _,
           RestoreTopic _,
           PurgeTopic _,
@@ -95,6 +96,18 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
 
     /** Omits the partitions for which the node has no open replica. */
     public record Response(Map<Partition, ReplicaReport> replicas) {}
+  }
+
+  /**
+   * Makes a leader give up its {@linkplain CorruptRange corrupt ranges} within these offsets,
+   * unless another replica has their records. The node's status shows when they are gone.
+   *
+   * @param end exclusive
+   */
+  @Id(115)
+  record GiveUpRecords(NodeId node, String topic, int partition, long from, long end)
+      implements NodeRequest<GiveUpRecords.Response> {
+    public record Response(Optional<String> rejection) {}
   }
 
   /** Requests the clients that have written to a topic through the node. */

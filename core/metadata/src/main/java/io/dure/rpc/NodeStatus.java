@@ -29,6 +29,9 @@ import java.util.stream.Stream;
  * @param brokenLinks the links from and to this node that keep failing although the other node is
  *     running, whether or not that node is live
  * @param compaction empty from release 0.3.0, or if an event loop did not respond
+ * @param corruptRanges the ranges that its replicas have not repaired, those of leaders first
+ * @param keptDirectories the number of directories that it has set aside after a recovery of the
+ *     metadata; empty before release 0.5.0
  */
 public record NodeStatus(
     Map<Integer, Long> unheard,
@@ -43,7 +46,11 @@ public record NodeStatus(
     @Tag(0) List<QueueProblem> queues,
     @Tag(1) Optional<String> version,
     @Tag(2) List<LinkFailure> brokenLinks,
-    @Tag(3) Optional<CompactionBacklog> compaction) {
+    @Tag(3) Optional<CompactionBacklog> compaction,
+    @Tag(4) List<CorruptRange> corruptRanges,
+    @Tag(5) Optional<Integer> keptDirectories) {
+  /** The limit of the corrupt ranges that a node lists. */
+  public static final int MAX_LISTED = 1_000;
 
   /**
    * The volume of the data directory.
@@ -107,7 +114,9 @@ public record NodeStatus(
         queues,
         version,
         brokenLinks,
-        compaction);
+        compaction,
+        corruptRanges,
+        keptDirectories);
   }
 
   public boolean isOpenToAll() {

@@ -31,6 +31,10 @@ public record Damage(
     return position + sizeBytes;
   }
 
+  public boolean contains(long offset) {
+    return from <= offset && offset < end;
+  }
+
   /** Returns whether the batches are intact and match the offsets and epochs of this range. */
   boolean isCoveredBy(ByteBuffer batches, EpochHistory history) {
     return endOf(from, batches, history) == end;

@@ -29,6 +29,17 @@ final class DamagedRanges {
     return isCurrent;
   }
 
+  void markUnrepairable(Damage damage) {
+    if (contains(damage) && !log.unrepairable.contains(damage)) {
+      log.unrepairable = Stream.concat(log.unrepairable.stream(), Stream.of(damage)).toList();
+    }
+  }
+
+  /** Forgets the ranges that are no longer in the log. A truncation's offsets are used again. */
+  void dropRemoved() {
+    removeIf(each -> !isInLog(each));
+  }
+
   void markRepaired(Damage damage) {
     removeIf(damage::equals);
   }
@@ -36,6 +47,7 @@ final class DamagedRanges {
   private void removeIf(Predicate<Damage> gone) {
     if (!log.damages.isEmpty()) {
       log.damages = log.damages.stream().filter(gone.negate()).toList();
+      log.unrepairable = log.unrepairable.stream().filter(gone.negate()).toList();
     }
   }
 
@@ -45,7 +57,7 @@ final class DamagedRanges {
 
   /** Returns the ranges that have not been removed by compaction, retention or truncation. */
   List<Damage> all() {
-    removeIf(each -> !isInLog(each));
+    dropRemoved();
     return log.damages;
   }
 
@@ -76,14 +88,17 @@ final class DamagedRanges {
     long to = end;
     for (Damage damage : log.damages) {
       if (offset >= damage.from() && offset < damage.end() && isInLog(damage)) {
-        throw DiskException.corrupt(
+        String message =
             "%s/%s is damaged from offset %d to %d: %s"
                 .formatted(
                     log.directory,
                     Segment.name(damage.segment()),
                     damage.from(),
                     damage.end(),
-                    damage.flaw()));
+                    damage.flaw());
+        throw log.unrepairable.contains(damage)
+            ? DiskException.unrepairable(message)
+            : DiskException.corrupt(message);
       }
       if (damage.from() > offset && damage.from() < to && isInLog(damage)) {
         to = damage.from();

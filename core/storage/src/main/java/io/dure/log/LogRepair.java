@@ -1,5 +1,6 @@
 package io.dure.log;
 
+import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.log.compaction.Compaction;
 import io.dure.log.format.BatchFormat;
@@ -86,6 +87,15 @@ public final class LogRepair {
    */
   public boolean recordDamage(Damage damage) {
     return logState.damagedRanges().add(damage);
+  }
+
+  /** Makes reads of the range fail as {@linkplain DiskException#isUnrepairable unrepairable}. */
+  public void markUnrepairable(Damage damage) {
+    logState.damagedRanges().markUnrepairable(damage);
+  }
+
+  public boolean hasUnrepairable() {
+    return damages().stream().anyMatch(logState.unrepairable::contains);
   }
 
   /** Returns the damaged ranges that have not been repaired yet. */
@@ -235,6 +245,20 @@ public final class LogRepair {
   }
 
   /**
+   * Prepares the batches that stand for damaged ranges of one segment whose records are given up.
+   *
+   * @param found the patches for the segment's other damaged ranges
+   */
+  public LostRanges prepareLoss(List<Damage> lost, List<SegmentRewrite.Patch> found) {
+    return new LostRanges(logState, lost, found);
+  }
+
+  /** Returns whether the segment of a damaged range is closed and below the recovery point. */
+  public boolean isRewritable(Damage damage) {
+    return damage.segment() < points.lastBase();
+  }
+
+  /**
    * Prepares to rewrite a segment without its damaged ranges.
    *
    * @param patches the patches for all damaged ranges of the segment, ordered by position
@@ -248,7 +272,7 @@ public final class LogRepair {
     boolean isWhole =
         damagesIn(first.segment())
             .equals(patches.stream().map(SegmentRewrite.Patch::damage).toList());
-    if (!isWhole || segment.base() >= points.lastBase()) {
+    if (!isWhole || !isRewritable(first)) {
       return Optional.empty();
     }
     var source = new Compaction.Source(segment, logState.endOf(index), segment.sizeBytes());

@@ -62,6 +62,7 @@ final class LogTruncation {
     }
     logState.history(history.truncateTo(end));
     logState.truncateFlushedTo(end);
+    logState.damagedRanges().dropRemoved();
     last.truncateIndexes(end, position, logState.settings());
     points.lowerTo(end, logState.segments.subList(0, kept + 1));
     boolean removed = logState.snapshots().deleteAfter(end);
@@ -139,6 +140,7 @@ final class LogTruncation {
       logState.files.remover().removeQueued(); // their offsets may be used again
     }
     logState.restartedAt(start);
+    logState.damagedRanges().dropRemoved();
     logState.producers().replaceWith(tableOf(producersBefore));
     if (!logState.producers().isEmpty()) {
       logState.snapshots().writeFirstSync(start, logState.producers().encode());

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.util.Comparator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -37,9 +38,12 @@ class FindingsPageTest {
       entry(
           code.name(),
           FindingTexts.ENGLISH.description(finding),
-          FindingTexts.ENGLISH
-              .remedy(finding)
-              .replaceFirst("^\\{(detail|why|problem)}", "The finding gives the cause."),
+          Stream.of(Finding.of(code, Finding.Severity.LOW, "onDisk", "1"), finding)
+              .map(FindingTexts.ENGLISH::remedy)
+              .distinct()
+              .map(it ->
+                  it.replaceFirst("^\\{(detail|why|problem)}", "The finding gives the cause."))
+              .collect(Collectors.joining("\n\nFor the object store: ")),
           Procedures.of(code));
     }
     page.append("\n## Alerts\n");

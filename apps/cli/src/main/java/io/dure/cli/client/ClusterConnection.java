@@ -25,7 +25,15 @@ public final class ClusterConnection {
 
   /** The names of the subcommands that always {@link ConnectionSettings#announceFallback}. */
   private static final Set<String> DESTRUCTIVE =
-      Set.of("delete", "remove", "truncate", "reset", "skip", "decommission", "recover");
+      Set.of(
+          "delete",
+          "remove",
+          "truncate",
+          "reset",
+          "skip",
+          "decommission",
+          "recover",
+          "accept-damage");
 
   /**
    * The result of probing the brokers: the settings of a Kafka client, and the clients that use

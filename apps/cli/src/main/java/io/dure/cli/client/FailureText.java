@@ -20,6 +20,9 @@ import org.apache.kafka.common.errors.TimeoutException;
 
 /** Converts a command failure into an error message. */
 public final class FailureText {
+  /** How Kafka's consumer reports CORRUPT_MESSAGE. The offset and the partition follow. */
+  private static final String CORRUPT_FETCH = "Encountered corrupt message when fetching";
+
   private FailureText() {}
 
   /** Returns a human-readable description of a failure, with a hint if one is known. */
@@ -59,6 +62,11 @@ public final class FailureText {
     if (cause instanceof NotEnoughReplicasException) {
       RequiredAccess used = access.get();
       return RestoringTopics.explain(used.cluster(), used.topics()).orElse(message);
+    }
+    if (message.startsWith(CORRUPT_FETCH)) {
+      return ("%s%nThe records there are corrupt on the broker's disk, and no other replica has"
+              + " provided them. %s doctor shows their offsets and the remedy.")
+          .formatted(message, DURE);
     }
     for (String limit : List.of("max.request.size", "buffer.memory")) {
       if (cause instanceof RecordTooLargeException && message.contains(limit)) {

@@ -46,10 +46,11 @@ import picocli.CommandLine.Parameters;
       BrokerCommand.Decommission.class,
       BrokerCommand.Remove.class,
       RecoverCommand.class,
+      AcceptDamageCommand.class,
       LogLevelCommand.class
     },
     synopsisSubcommandLabel =
-        "(list | balance | drain | undrain | decommission | remove | recover | log-level)")
+        "(list | balance | drain | undrain | decommission | remove | recover | accept-damage | log-level)")
 public final class BrokerCommand {
   private BrokerCommand() {}
 

@@ -219,7 +219,9 @@ public final class DoctorCommand implements Callable<Integer> {
         Optional.empty(),
         List.of(),
         visit.certificateExpiryMs().map(ms -> ms - System.currentTimeMillis()),
-        false);
+        false,
+        List.of(),
+        0);
   }
 
   /** Checks whether the expected broker of this cluster responds at the broker's address. */

@@ -99,6 +99,8 @@ final class Examples {
       # Show what would be lost
       dure broker recover
       dure broker recover orders-3 --yes-lose-data
+      dure broker accept-damage
+      dure broker accept-damage --topic orders --partition 3 --yes-lose-data
       dure broker log-level 1 io.dure=debug
       dure config list topic
       dure config describe topic orders --set-only

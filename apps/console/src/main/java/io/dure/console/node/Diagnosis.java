@@ -228,7 +228,9 @@ final class Diagnosis {
         status.map(NodeStatus::unheard),
         status.map(NodeStatus::brokenLinks).orElse(List.of()),
         status.flatMap(NodeStatus::certificateLeftMs),
-        status.filter(NodeStatus::isOpenToAll).isPresent());
+        status.filter(NodeStatus::isOpenToAll).isPresent(),
+        status.map(NodeStatus::corruptRanges).orElse(List.of()),
+        status.flatMap(NodeStatus::keptDirectories).orElse(0));
   }
 
   private List<Observations.Partition> partitions(Map<PartitionId, Long> unhealthySinceMs) {

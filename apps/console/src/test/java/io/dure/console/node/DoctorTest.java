@@ -15,6 +15,7 @@ import io.dure.doctor.SampleBackup;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MetadataRecord.InSyncChanged;
+import io.dure.metadata.PartitionImage;
 import io.dure.model.BalanceOutlook;
 import io.dure.model.LagProblem;
 import io.dure.model.MirrorPhase;
@@ -22,6 +23,7 @@ import io.dure.model.QueueProblem;
 import io.dure.rpc.AdminRequest.ListLagProblems;
 import io.dure.rpc.BackupAdminRequest.DescribeTiers;
 import io.dure.rpc.CompactionBacklog;
+import io.dure.rpc.CorruptRange;
 import io.dure.rpc.MirrorAdminRequest.DescribeMirrors;
 import java.util.ArrayList;
 import java.util.List;
@@ -185,6 +187,39 @@ class DoctorTest {
         .containsExactly(
             Finding.of(Code.BACKUP_DAMAGE_UNLISTED, Finding.Severity.HIGH, "count", "1"));
     assertThat(report.toString()).doesNotContain("salaries");
+  }
+
+  @Test
+  void corruptRangeOfALeaderIsNamedAndItsFollowersAreNotCalledSlow() {
+    var id = new PartitionId(node.image().topic("orders").orElseThrow().id(), 0);
+    PartitionImage partition = node.image().partition(id).orElseThrow();
+    NodeId leader = partition.leader().orElseThrow();
+    node.apply(new InSyncChanged(id, partition.epoch(), Set.of(leader)));
+    assertThat(codes()).contains(Code.SLOW_FOLLOWER);
+
+    node.corruptRanges =
+        Map.of(leader, List.of(new CorruptRange("orders", 0, 50, 60, "checksum mismatch", true)));
+
+    assertThat(codes()).containsExactly(Code.RECORDS_UNREADABLE, Code.UNDER_REPLICATED);
+    assertThat(FindingTexts.ENGLISH.description(findings().getFirst()))
+        .contains("offsets 50 to 59 of orders-0");
+    assertThat(FindingTexts.ENGLISH.remedy(findings().getFirst()))
+        .endsWith("broker accept-damage --topic=orders --partition 0");
+    Doctor.Report hidden =
+        doctor.examine(new Doctor.Visibility(_ -> false, _ -> true, _ -> true), Map.of());
+    assertThat(hidden.findings()).extracting(Finding::code).containsExactly(Code.REPLICA_CORRUPT);
+    assertThat(hidden.toString()).doesNotContain("orders");
+  }
+
+  @Test
+  void corruptRangeOfAFollowerAndKeptDirectoriesAreReported() {
+    node.corruptRanges =
+        Map.of(NodeId.of(2), List.of(new CorruptRange("orders", 0, 5, 6, "checksum", false)));
+    node.keptDirectories = Map.of(NodeId.of(2), 0, NodeId.of(3), 8);
+
+    assertThat(codes()).containsExactly(Code.REPLICA_CORRUPT, Code.DIRECTORIES_KEPT);
+    assertThat(facts(Code.REPLICA_CORRUPT)).containsEntry("partitions", "orders-0");
+    assertThat(facts(Code.DIRECTORIES_KEPT)).containsEntry("count", "8");
   }
 
   @Test

@@ -124,7 +124,8 @@ final class RecordRangeReader {
             .orElse(
                 new ReadOutcome.Rejected(WireError.REQUEST_TIMED_OUT, Optional.empty(), -1, -1));
     if (outcome instanceof ReadOutcome.Rejected rejected
-        && rejected.error() == WireError.KAFKA_STORAGE_ERROR) {
+        && (rejected.error() == WireError.KAFKA_STORAGE_ERROR
+            || rejected.error() == WireError.CORRUPT_MESSAGE)) {
       failure = new ReadResult.Damaged();
     }
     return outcome;

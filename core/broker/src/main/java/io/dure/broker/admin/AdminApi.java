@@ -22,6 +22,7 @@ import io.dure.rpc.AdminRequest.DescribeBalance;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.AdminRequest.DescribeReplicas;
 import io.dure.rpc.AdminRequest.DropAuthority;
+import io.dure.rpc.AdminRequest.GiveUpRecords;
 import io.dure.rpc.AdminRequest.ListJoinTokens;
 import io.dure.rpc.AdminRequest.ListTopicProducers;
 import io.dure.rpc.AdminRequest.ListUnflushedTopics;
@@ -72,6 +73,14 @@ public record AdminApi(
                 reports.balance(
                     context.loop(),
                     orTimeout("Timed out waiting for the active controller.", done, rejected)))
+        .change(
+            GiveUpRecords.class,
+            ADMINISTRATOR,
+            (it, _, _) ->
+                Optional.of(
+                    "gave up the corrupt records at offsets %d to %d of %s-%d"
+                        .formatted(it.from(), it.end() - 1, it.topic(), it.partition())),
+            this::giveUp)
         .read(ListJoinTokens.class, ADMINISTRATOR, blocking((_, _) -> tokens().list()))
         .change(
             CreateJoinToken.class,
@@ -151,6 +160,20 @@ public record AdminApi(
     Predicate<String> ids =
         id -> context.access().allowsQuietly(DESCRIBE, ResourceType.TRANSACTIONAL_ID, id);
     forward(request, context, it -> done.accept(it.visibleFor(groups, ids)), rejected);
+  }
+
+  private void giveUp(
+      GiveUpRecords request,
+      RequestContext context,
+      Consumer<GiveUpRecords.Response> done,
+      Consumer<Denial> rejected) {
+    Consumer<GiveUpRecords.Response> onResponse =
+        response ->
+            response
+                .rejection()
+                .map(reason -> new Denial(WireError.INVALID_REQUEST, reason))
+                .ifPresentOrElse(rejected, () -> done.accept(response));
+    forward(request, context, onResponse, rejected);
   }
 
   private void producers(

@@ -11,6 +11,7 @@ import io.dure.metadata.backup.RemoteRange;
 import io.dure.rpc.AdminRequest.DescribeBalance;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.AdminRequest.DescribeReplicas;
+import io.dure.rpc.AdminRequest.GiveUpRecords;
 import io.dure.rpc.AdminRequest.ListTopicProducers;
 import io.dure.rpc.AdminRequest.ListUnflushedTopics;
 import io.dure.rpc.AdminRequest.NodeRequest;
@@ -70,6 +71,7 @@ public final class ClusterReports {
     handlers.register(
         DescribeReplicas.class,
         (request, respond) -> home.execute(() -> describe(request, respond)));
+    handlers.register(GiveUpRecords.class, this::giveUp);
     handlers.register(
         ListTopicProducers.class,
         (request, respond) ->
@@ -117,6 +119,19 @@ public final class ClusterReports {
             .filter(cluster::acknowledgesUnflushed)
             .map(TopicImage::name)
             .toList());
+  }
+
+  private void giveUp(GiveUpRecords request, Consumer<Optional<GiveUpRecords.Response>> respond) {
+    Consumer<Optional<String>> done =
+        rejection -> respond.accept(Optional.of(new GiveUpRecords.Response(rejection)));
+    cluster
+        .image()
+        .topic(request.topic())
+        .filter(it -> request.partition() >= 0 && request.partition() < it.partitions().size())
+        .map(it -> new PartitionId(it.id(), request.partition()))
+        .ifPresentOrElse(
+            id -> partitions.giveUp(id, request.from(), request.end(), home, done),
+            () -> done.accept(Optional.of("The partition does not exist.")));
   }
 
   private void describe(

@@ -114,7 +114,7 @@ final class FetchResponseBuilder {
    */
   boolean lacksRedirect(ReadOutcome.Rejected rejected) {
     return switch (rejected.error()) {
-      case UNKNOWN_LEADER_EPOCH, OFFSET_NOT_AVAILABLE -> true;
+      case UNKNOWN_LEADER_EPOCH, OFFSET_NOT_AVAILABLE, KAFKA_STORAGE_ERROR, CORRUPT_MESSAGE -> true;
       case NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH ->
           version < FIRST_VERSION_WITH_ENDPOINTS || rejected.where().isEmpty();
       default -> false;

@@ -174,6 +174,8 @@ class AdminApiTest {
             List.of(),
             Optional.empty(),
             List.of(),
+            Optional.empty(),
+            List.of(),
             Optional.empty());
 
     assertThat(status.memory()).containsExactly(known);

@@ -21,6 +21,7 @@ import io.dure.rpc.AdminRequest.Authorities;
 import io.dure.rpc.AdminRequest.CreateJoinToken;
 import io.dure.rpc.AdminRequest.ListJoinTokens;
 import io.dure.rpc.AdminRequest.RevokeJoinToken;
+import io.dure.rpc.CorruptRange;
 import io.dure.rpc.NodeStatus;
 import io.dure.text.QuotaWait;
 import java.util.ArrayList;
@@ -46,7 +47,9 @@ public final class AdminFixture {
           List.of(),
           Optional.of("0.2.0"),
           List.of(new LinkFailure(1, 3, 6_000)),
-          Optional.empty());
+          Optional.empty(),
+          List.of(new CorruptRange("my-topic", 0, 5, 7, "bad checksum", true)),
+          Optional.of(1));
 
   /** The join token that every request creates. */
   String token = "secret";

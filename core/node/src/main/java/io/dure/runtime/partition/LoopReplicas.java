@@ -18,6 +18,7 @@ import io.dure.runtime.partition.append.ProducerAdmission;
 import io.dure.runtime.partition.append.ProducerMemory;
 import io.dure.runtime.partition.read.EpochChecks;
 import io.dure.runtime.partition.repair.Compactor;
+import io.dure.runtime.partition.repair.DamageRepairs;
 import io.dure.runtime.partition.repair.Scrubber;
 import io.dure.runtime.partition.replica.FenceRequest;
 import io.dure.runtime.partition.replica.ReplicaHost;
@@ -135,6 +136,10 @@ public final class LoopReplicas {
 
   Compactor compactor() {
     return compactor;
+  }
+
+  DamageRepairs repairs() {
+    return scrubber.repairs();
   }
 
   private ClusterImage image() {

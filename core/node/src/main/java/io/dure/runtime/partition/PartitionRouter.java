@@ -7,6 +7,7 @@ import io.dure.log.format.EpochHistory;
 import io.dure.log.format.TxnMarker;
 import io.dure.log.producer.VerificationGuard;
 import io.dure.model.Traffic;
+import io.dure.rpc.CorruptRange;
 import io.dure.runtime.host.MetadataView;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.metadata.MetadataRecovery.LogSummary;
@@ -39,6 +40,7 @@ import io.dure.runtime.partition.read.HostedLeaderLog;
 import io.dure.runtime.partition.read.OffsetLookup;
 import io.dure.runtime.partition.read.PartitionReads;
 import io.dure.runtime.partition.read.TieredLog;
+import io.dure.runtime.partition.repair.DamageRepairs;
 import io.dure.runtime.partition.replica.CommitWatchers;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.runtime.partition.replica.ReplicaInbox;
@@ -323,10 +325,24 @@ public final class PartitionRouter implements Partitions {
   private void addFailures(LoopReplicas loop, List<Failure> found) {
     loop.failed().all().forEach(found::add);
     for (ReplicaHost host : loop.hosts()) {
+      List<CorruptRange> corrupt = host.incomplete().isEmpty() ? DamageRepairs.of(host) : List.of();
       missingRecordsReason(host)
           .filter(_ -> metadata.image().deletedTopic(host.id().topic()).isEmpty())
-          .ifPresent(why -> found.add(new Failure(host.id(), host.directory(), why)));
+          .ifPresent(why -> found.add(new Failure(host.id(), host.directory(), why, corrupt)));
     }
+  }
+
+  @Override
+  public void giveUp(
+      PartitionId partition,
+      long from,
+      long end,
+      Executor caller,
+      Consumer<Optional<String>> done) {
+    onReplica(
+        partition,
+        (loop, host) -> Loop.reply(caller, done, loop.repairs().giveUp(host, from, end)),
+        () -> Loop.reply(caller, done, Optional.of("This broker has no open replica.")));
   }
 
   @Override

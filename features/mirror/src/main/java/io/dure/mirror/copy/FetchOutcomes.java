@@ -35,7 +35,8 @@ record FetchOutcomes(
       route.onOutOfRange(offset);
       return false;
     }
-    if (data.errorCode() == WireError.KAFKA_STORAGE_ERROR.code()) {
+    if (data.errorCode() == WireError.KAFKA_STORAGE_ERROR.code()
+        || data.errorCode() == WireError.CORRUPT_MESSAGE.code()) {
       route.onStorageError(errorText(data.errorCode()), contact.receivedMs());
       return false;
     }

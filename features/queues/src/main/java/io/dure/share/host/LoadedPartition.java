@@ -42,6 +42,11 @@ final class LoadedPartition {
   static final ShareError TIMED_OUT =
       new ShareError(WireError.REQUEST_TIMED_OUT, "Timed out waiting for the group's coordinator.");
 
+  /** Workers report this error, whereas they retry a storage error silently. */
+  private static final ShareError CORRUPT =
+      new ShareError(
+          WireError.CORRUPT_MESSAGE, "The next records are corrupt on the broker's disk.");
+
   static final ShareError NO_MEMORY =
       new ShareError(
           WireError.POLICY_VIOLATION,
@@ -178,7 +183,7 @@ final class LoadedPartition {
   private final class Attempt {
     private final Demand demand;
     private final Moment now;
-    private boolean hasFailed;
+    private Optional<DiskException> failure = Optional.empty();
 
     /** The high watermark from which another attempt may succeed. */
     long minLogEnd;
@@ -192,18 +197,18 @@ final class LoadedPartition {
     Optional<Acquisition> run(LeaderLog log) {
       try {
         feed.scan(log, demand.maxRecords());
-      } catch (DiskException _) {
-        hasFailed = true;
+      } catch (DiskException e) {
+        failure = Optional.of(e);
       }
       Optional<Acquisition> result = Optional.empty();
       try {
         result = select(log);
-      } catch (DiskException _) {
-        hasFailed = true;
+      } catch (DiskException e) {
+        failure = Optional.of(e);
       }
-      return result.isEmpty() && hasFailed
-          ? Optional.of(new Acquisition.Failed(RecordRequests.UNREADABLE))
-          : result;
+      return result.or(() ->
+          failure.map(e ->
+              new Acquisition.Failed(e.isUnrepairable() ? CORRUPT : RecordRequests.UNREADABLE)));
     }
 
     private Optional<Acquisition> select(LeaderLog log) {
@@ -218,7 +223,7 @@ final class LoadedPartition {
       }
       var selected = new SelectedBatches(services, obstacle, key.partition(), demand);
       List<Part> batches = selected.fill(selection, log);
-      hasFailed |= selected.hasFailed();
+      failure = failure.or(selected::failure);
       if (selection.isIsolating() && !demand.isFirst()) {
         return Optional.of(new Acquisition.Deferred());
       } else if (batches.isEmpty()) {

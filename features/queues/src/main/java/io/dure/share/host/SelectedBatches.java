@@ -44,7 +44,7 @@ final class SelectedBatches {
   private long bytes;
 
   private int obstacles;
-  private boolean hasFailed;
+  private Optional<DiskException> failure = Optional.empty();
 
   SelectedBatches(ShareServices services, Obstacle obstacle, PartitionId partition, Demand demand) {
     this.services = services;
@@ -68,7 +68,7 @@ final class SelectedBatches {
       try {
         found = batches.at(offset);
       } catch (DiskException e) {
-        hasFailed = true;
+        failure = Optional.of(e);
         if (obstacles == 0) {
           obstacle.onFailure(offset, e);
         }
@@ -86,9 +86,9 @@ final class SelectedBatches {
     return parts;
   }
 
-  /** Returns whether the log has failed to provide a selected record. */
-  boolean hasFailed() {
-    return hasFailed;
+  /** Returns why the log has failed to provide a selected record. */
+  Optional<DiskException> failure() {
+    return failure;
   }
 
   /** Returns false if the batch does not fit. */

@@ -245,6 +245,7 @@ final class InterfaceSamples {
           "status",
           "broker list",
           "broker log-level 1",
+          "broker accept-damage",
           "upgrade status --features",
           "upgrade finalize --yes",
           "upgrade set-level streams.version=0");

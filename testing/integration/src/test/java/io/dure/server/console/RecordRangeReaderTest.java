@@ -206,6 +206,7 @@ class RecordRangeReaderTest {
   @Test
   void storageErrorIsDistinguishedFromNotLeader() {
     assertThat(readWithError(WireError.KAFKA_STORAGE_ERROR)).isInstanceOf(ReadResult.Damaged.class);
+    assertThat(readWithError(WireError.CORRUPT_MESSAGE)).isInstanceOf(ReadResult.Damaged.class);
     assertThat(readWithError(WireError.NOT_LEADER_OR_FOLLOWER))
         .isInstanceOf(ReadResult.NotLeader.class);
   }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
-import io.dure.runtime.partition.repair.Scrubber;
+import io.dure.runtime.partition.repair.DamageRepairs;
 import io.dure.runtime.partition.replica.ReadFailureLog;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
@@ -33,7 +33,7 @@ class ReadFailureLogTest {
   void corruptRangeIsReportedOnce() {
     List<String> errors =
         CapturedErrors.during(
-            Scrubber.class.getName(),
+            DamageRepairs.class.getName(),
             () -> {
               for (int i = 0; i < 20; i++) {
                 client.read(leader, partition, 0);
@@ -41,7 +41,9 @@ class ReadFailureLogTest {
               }
             });
 
-    assertThat(errors).singleElement().asString().contains("is corrupt from offset 0 to 1");
+    assertThat(errors).hasSize(2);
+    assertThat(errors.getFirst()).startsWith("topic t, partition 0: offsets 0 to 0 are corrupt");
+    assertThat(errors.getLast()).startsWith("topic t, partition 0: offsets 0 to 0 cannot be read");
   }
 
   @Test

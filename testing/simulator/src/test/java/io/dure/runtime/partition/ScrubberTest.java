@@ -275,12 +275,13 @@ class ScrubberTest {
     cluster.disk(leader).flipBit(SEGMENT, RECORDS_POSITION, 1);
     cluster.runUntil(
         "the corruption is detected", FOUND_WITHIN_MS, () -> !failures(leader).isEmpty());
+    cluster.runForMs(100);
 
     assertThat(failures(leader).getFirst().reason()).contains("damaged from offset 0 to 1");
     assertThat(client.read(leader, partition, 0))
         .isInstanceOfSatisfying(
             ReadOutcome.Rejected.class,
-            rejected -> assertThat(rejected.error()).isEqualTo(WireError.KAFKA_STORAGE_ERROR));
+            rejected -> assertThat(rejected.error()).isEqualTo(WireError.CORRUPT_MESSAGE));
     assertThat(client.read(leader, partition, 1)).isInstanceOf(ReadOutcome.Found.class);
     client.produceUntilCommitted(partition, "third");
   }

@@ -124,6 +124,7 @@ final class RequestScenarios {
         new AdminRequest.DescribeReplicas(
             FIRST, List.of(new AdminRequest.DescribeReplicas.Partition(TOPIC, 0))));
     requests.send(new AdminRequest.ListTopicProducers(FIRST, TOPIC));
+    requests.send(new AdminRequest.GiveUpRecords(FIRST, TOPIC, 0, 0, 1));
     requests.send(new AdminRequest.DescribeBalance());
     requests.send(ApiKeys.INCREMENTAL_ALTER_CONFIGS, "name", "retention.ms", "value", "86400000");
     requests.send(ApiKeys.ALTER_CONFIGS, "name", "index.interval.bytes", "value", "8192");

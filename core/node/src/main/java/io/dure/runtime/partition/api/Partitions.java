@@ -11,6 +11,7 @@ import io.dure.log.segment.AbortedTxn;
 import io.dure.log.segment.LogSlice;
 import io.dure.metadata.PartitionImage;
 import io.dure.model.Traffic;
+import io.dure.rpc.CorruptRange;
 import io.dure.runtime.loop.Loop;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
@@ -161,8 +162,23 @@ public interface Partitions {
    * A replica that is offline or is missing records.
    *
    * @param directory its directory within the data directory
+   * @param corruptRanges empty unless they are all that the replica lacks
    */
-  record Failure(PartitionId partition, String directory, String reason) {}
+  record Failure(
+      PartitionId partition, String directory, String reason, List<CorruptRange> corruptRanges) {
+    public Failure(PartitionId partition, String directory, String reason) {
+      this(partition, directory, reason, List.of());
+    }
+  }
+
+  /**
+   * Starts to replace the leader's corrupt ranges within these offsets without their records,
+   * unless another replica has them. The result is the reason for a rejection.
+   *
+   * @param end exclusive
+   */
+  void giveUp(
+      PartitionId partition, long from, long end, Executor caller, Consumer<Optional<String>> done);
 
   /**
    * Describes the log of the local replica of a partition. The result is empty if there is no such

@@ -128,9 +128,10 @@ public final class OffsetLookup {
           .takeUnreadable()
           .ifPresent(batch ->
               LOG.warn(
-                  "partition {}: cannot decode the records of the batch at offset {} ({});"
+                  "topic {}, partition {}: cannot decode the records of the batch at offset {} ({});"
                       + " timestamp lookups use the header timestamp of such batches",
-                  host.id(),
+                  host.topicName(),
+                  host.id().index(),
                   batch.offset(),
                   batch.reason()));
       return outcome;
@@ -138,9 +139,19 @@ public final class OffsetLookup {
       if (e.isCorrupt()) {
         host.requestScrub(host.log().history().start());
       }
-      LOG.error("failed to look up an offset in partition {}: {}", host.id(), e.getMessage());
+      host.services()
+          .readFailures()
+          .onFailure(
+              host.topicName(),
+              host.id().index(),
+              "look up an offset",
+              e,
+              host.services().context().clock().nowMs());
+      boolean isFinal = e.isCorrupt() && host.log().repair().hasUnrepairable();
       return Optional.of(
-          new LocateOutcome.Rejected(WireError.KAFKA_STORAGE_ERROR, Optional.empty()));
+          new LocateOutcome.Rejected(
+              isFinal ? WireError.CORRUPT_MESSAGE : WireError.KAFKA_STORAGE_ERROR,
+              Optional.empty()));
     }
   }
 

@@ -55,7 +55,8 @@ public final class PartitionReads {
       return readNow(host, request);
     } catch (DiskException e) {
       onReadFailure(host, request.offset(), e);
-      return rejected(host, WireError.KAFKA_STORAGE_ERROR);
+      return rejected(
+          host, e.isUnrepairable() ? WireError.CORRUPT_MESSAGE : WireError.KAFKA_STORAGE_ERROR);
     }
   }
 
@@ -66,7 +67,7 @@ public final class PartitionReads {
     if (offset >= host.log().startOffset()) { // the backup reports the failures of its store
       long nowMs = host.services().context().clock().nowMs();
       ReadFailureLog failures = host.services().readFailures();
-      failures.onFailure(host.topicName(), host.id().index(), offset, e, nowMs);
+      failures.onFailure(host.topicName(), host.id().index(), "read at offset " + offset, e, nowMs);
     }
   }
 

@@ -71,7 +71,8 @@ final class RangeRequest {
   void begin() {
     nextOffset = host.log().repair().neededFrom(damage);
     collected.reset();
-    if (damage.sizeBytes() > MAX_BYTES) {
+    // An uncommitted range could be truncated and appended to during a repair in place.
+    if (damage.sizeBytes() > MAX_BYTES || damage.end() > host.partition().highWatermark()) {
       notFound.run();
     } else if (nextOffset < damage.end()) {
       requestRecords();

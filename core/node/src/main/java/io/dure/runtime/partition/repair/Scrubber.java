@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Slowly rereads all logs of one event loop to detect corruption while other replicas still have
- * the same records, and repairs it from those replicas. The first round begins shortly after
+ * the same records, and passes it to {@link DamageRepairs}. The first round begins shortly after
  * startup, because the disk may have changed while the node was down; further rounds follow
  * periodically. The first round that reads a log also decodes its records, and reports malformed
  * batches. Accessed only from that loop; background tasks read the disk.
@@ -41,16 +41,20 @@ public final class Scrubber {
    */
   private static final long MIN_BYTES_PER_SECOND = 8L << 20;
 
-  /** The retry interval for failed repairs, since another replica may have come back online. */
-  private static final long RETRY_MS = 30_000;
+  /** The read rate while a reader waits for a corrupt range to be found and repaired. */
+  private static final long HURRIED_BYTES_PER_SECOND = 256L << 20;
+
+  /** That rate applies for this long, and then not for a pause unless a range was found. */
+  private static final long HURRY_MS = 10_000;
+
+  private static final long HURRY_PAUSE_MS = 300_000;
 
   private final LoopContext context;
-  private final BrokerRequests brokerRequests;
+  private final DamageRepairs repairs;
   private final Supplier<Collection<ReplicaHost>> hosts;
   private final ScrubMetrics metrics;
   private final ArrayDeque<Position> round = new ArrayDeque<>();
   private final ArrayDeque<Position> urgent = new ArrayDeque<>();
-  private final ArrayDeque<Unrepaired> unrepaired = new ArrayDeque<>();
   private final Map<ReplicaHost, ContentCheck> contentChecks = new WeakHashMap<>();
   private final long intervalMs;
   private Optional<Position> current = Optional.empty();
@@ -66,7 +70,7 @@ public final class Scrubber {
   private boolean working;
   private long nextMs;
   private long nextRoundMs;
-  private long nextRetryMs;
+  private long hurryUntilMs = Long.MIN_VALUE;
 
   /** A position in a log from which to read, starting at {@code offset} (inclusive). */
   private record Position(ReplicaHost host, long offset) {
@@ -75,15 +79,13 @@ public final class Scrubber {
     }
   }
 
-  private record Unrepaired(ReplicaHost host, Damage damage) {}
-
   public Scrubber(
       LoopContext context,
       BrokerRequests brokerRequests,
       Supplier<Collection<ReplicaHost>> hosts,
       ScrubMetrics metrics) {
     this.context = context;
-    this.brokerRequests = brokerRequests;
+    this.repairs = new DamageRepairs(context, brokerRequests, metrics);
     this.hosts = hosts;
     this.metrics = metrics;
     this.intervalMs = context.settings().get(StorageKeys.SCRUB_INTERVAL_MS);
@@ -91,11 +93,25 @@ public final class Scrubber {
     this.nextRoundMs = context.clock().nowMs() + Math.min(ScrubTask.INITIAL_DELAY_MS, intervalMs);
   }
 
+  public DamageRepairs repairs() {
+    return repairs;
+  }
+
   /**
    * Prioritizes the scrub of a log because corruption was detected at {@code offset}. Repeated
    * reports before the scrub reaches that offset do not restart it.
    */
   public void prioritize(ReplicaHost damaged, long offset) {
+    List<Damage> known = damaged.isClosed() ? List.of() : damaged.log().repair().damages();
+    repairs.retrySoon(damaged);
+    if (known.stream().anyMatch(it -> it.contains(offset))) {
+      return;
+    }
+    long nowMs = context.clock().nowMs();
+    if (known.isEmpty() && nowMs >= hurryUntilMs + HURRY_PAUSE_MS) {
+      hurryUntilMs = nowMs + HURRY_MS;
+      nextMs = Math.min(nextMs, nowMs);
+    }
     // A caller that does not know the exact offset passes the log start offset.
     boolean inProgress =
         current
@@ -108,31 +124,16 @@ public final class Scrubber {
   }
 
   public void onTick(long nowMs) {
-    if (working || nowMs < nextMs || (intervalMs <= 0 && urgent.isEmpty())) {
-      return;
-    }
-    if (nowMs >= nextRetryMs) {
-      nextRetryMs = nowMs + Math.min(RETRY_MS, Math.max(1, intervalMs));
-      findUnrepaired();
-    }
-    Unrepaired again = unrepaired.poll();
-    if (again != null) {
-      if (!again.host().isClosed()) {
-        repairDamage(again.host(), again.damage(), true);
-      }
+    if (working
+        || repairs.proceed(nowMs)
+        || nowMs < nextMs
+        || (intervalMs <= 0 && urgent.isEmpty() && current.isEmpty())) {
       return;
     }
     if (segment.isEmpty()) {
       beginSegment(nowMs);
     }
     segment.ifPresent(next -> read(current.orElseThrow().host(), next));
-  }
-
-  private void findUnrepaired() {
-    unrepaired.clear();
-    for (ReplicaHost host : hosts.get()) {
-      host.log().repair().damages().forEach(damage -> unrepaired.add(new Unrepaired(host, damage)));
-    }
   }
 
   private void beginSegment(long nowMs) {
@@ -212,7 +213,10 @@ public final class Scrubber {
     working = true;
     int before = from.readBytes();
     long workBefore = from.workBytes();
-    var reading = new ScrubTask(from, bytesPerSecond * ReplicaServices.TICK_MS / 1_000);
+    boolean hurries =
+        context.clock().nowMs() < hurryUntilMs && (currentIsUrgent || !urgent.isEmpty());
+    long rate = Math.max(bytesPerSecond, hurries ? HURRIED_BYTES_PER_SECOND : 0);
+    var reading = new ScrubTask(from, rate * ReplicaServices.TICK_MS / 1_000);
     context
         .backgroundTasks()
         .submit(
@@ -222,7 +226,7 @@ public final class Scrubber {
               working = false;
               metrics.read((long) from.readBytes() - before);
               long bytes = from.workBytes() - workBefore;
-              nextMs = context.clock().nowMs() + bytes * 1_000 / bytesPerSecond;
+              nextMs = context.clock().nowMs() + bytes * 1_000 / rate;
               if (from.isDone()) {
                 current =
                     from.isLast() ? Optional.empty() : Optional.of(new Position(host, from.end()));
@@ -232,7 +236,10 @@ public final class Scrubber {
                   .failure()
                   .ifPresent(why ->
                       LOG.warn(
-                          "postponing the scrub of partition {}: {}", host.id(), why.getMessage()));
+                          "topic {}, partition {}: postponing the scrub: {}",
+                          host.topicName(),
+                          host.id().index(),
+                          why.getMessage()));
               reportMalformed(host);
               reading.damage().ifPresent(damage -> onDamage(host, damage));
             });
@@ -264,62 +271,9 @@ public final class Scrubber {
     }
   }
 
-  /**
-   * Handles detected corruption. Corruption above the high watermark is ignored; the next round
-   * detects it again. Each read of a corrupt range causes a scrub, but only the first is reported.
-   */
   private void onDamage(ReplicaHost host, Damage damage) {
-    if (!host.isClosed() && host.log().repair().damages().contains(damage)) {
-      repairDamage(host, damage, true);
-      return;
-    }
-    if (host.isClosed()
-        || damage.end() > host.partition().highWatermark()
-        || !host.log().repair().recordDamage(damage)) {
-      return;
-    }
-    metrics.countDamage();
-    LOG.error(
-        "partition {} is corrupt from offset {} to {}: {}; repairing the range from another"
-            + " replica",
-        host.id(),
-        damage.from(),
-        damage.end(),
-        damage.flaw());
-    repairDamage(host, damage, false);
-  }
-
-  private void repairDamage(ReplicaHost host, Damage damage, boolean again) {
-    working = true;
-    new RangeRepair(
-            context,
-            brokerRequests,
-            host,
-            damage,
-            outcome -> onRepaired(host, damage, again, outcome))
-        .begin();
-  }
-
-  private void onRepaired(
-      ReplicaHost host, Damage damage, boolean again, RangeRepair.Outcome outcome) {
-    working = false;
-    switch (outcome) {
-      case MENDED -> {
-        metrics.countRepair();
-        LOG.info("partition {}: repaired offsets {} to {}", host.id(), damage.from(), damage.end());
-        host.clients().commitWatchers().wakeAll();
-      }
-      case NOT_FOUND -> {
-        if (!again) {
-          LOG.warn(
-              "partition {}: no other replica currently has offsets {} to {}; retrying every {} s",
-              host.id(),
-              damage.from(),
-              damage.end(),
-              RETRY_MS / 1_000);
-        }
-      }
-      case CANCELED -> {}
+    if (repairs.onFound(host, damage) && urgent.isEmpty()) {
+      hurryUntilMs = Long.MIN_VALUE;
     }
   }
 }

@@ -17,16 +17,19 @@ public final class ReadFailureLog {
 
   ReadFailureLog() {}
 
-  public void onFailure(String topic, int partition, long offset, DiskException e, long nowMs) {
+  /**
+   * @param action what has failed, as in "read at offset 7"
+   */
+  public void onFailure(String topic, int partition, String action, DiskException e, long nowMs) {
     if (nowMs < nextLineMs) {
       omitted++;
       return;
     }
     LOG.error(
-        "topic {}, partition {}: failed to read at offset {}: {}{}",
+        "topic {}, partition {}: failed to {}: {}{}",
         topic,
         partition,
-        offset,
+        action,
         e.getMessage(),
         omitted == 0 ? "" : " (%d earlier failures were not logged)".formatted(omitted));
     nextLineMs = nowMs + INTERVAL_MS;

@@ -110,10 +110,7 @@ final class StuckLeader {
     unreadableFrom = offset;
   }
 
-  /**
-   * The scrubber ignores uncommitted records, so nothing else reports them. This replica is elected
-   * again as long as no other is known to have all committed records.
-   */
+  /** This replica is elected again as long as no other is known to have all committed records. */
   private void logUnreadable() {
     loggedEpoch = epoch;
     PartitionId id = partition.image().id();
