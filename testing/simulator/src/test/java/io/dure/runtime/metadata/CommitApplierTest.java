@@ -16,6 +16,7 @@ import io.dure.sim.SimCluster;
 import io.dure.sim.SimNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** Restarts a cluster whose metadata log takes many steps to apply. */
@@ -54,6 +55,28 @@ class CommitApplierTest {
     for (int i = 1; i < ends.size(); i++) {
       assertThat(ends.get(i) - ends.get(i - 1)).isLessThan(RECORDS / 10);
     }
+  }
+
+  @Test
+  void commitDoesNotApplyTheLaterRecordsOfTheLog() {
+    client.awaitServing();
+    Node controller = client.controller();
+    long firstEnd = controller.image().endOffset() + 1;
+    var hasReplicated = new AtomicBoolean();
+    cluster.dropMessages(message -> {
+      if (message instanceof PeerMessage.Replication(var _, ReplicaMessage.Append append)) {
+        hasReplicated.compareAndSet(false, append.records().end() == firstEnd);
+        return append.records().end() > firstEnd;
+      }
+      return false;
+    });
+
+    controller.command(new Command.AllocateProducerIds(), Runnable::run, _ -> {});
+    cluster.runUntil("a follower receives the first record", 1_000, hasReplicated::get);
+    controller.command(new Command.AllocateProducerIds(), Runnable::run, _ -> {});
+    cluster.runForMs(100);
+
+    assertThat(controller.image().endOffset()).isEqualTo(firstEnd);
   }
 
   @Test
