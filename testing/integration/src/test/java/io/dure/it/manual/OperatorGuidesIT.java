@@ -106,7 +106,6 @@ class OperatorGuidesIT {
     Guide guide = guide("deploy/two-replicas.md");
 
     guide.runBlocks("# Topics with two replicas");
-    guide.runBlocks("## The third replica");
     guide.run("./dure topic create views 2>&1", "...three replicas instead of two...");
     guide("deploy/sites.md").runBlocks("# Zones and sites");
     guide("operate/balancing.md").runBlocks("# Balancing");
