@@ -66,9 +66,9 @@ final class SortedRuns implements AutoCloseable {
       if (block.remaining() < row.length * MAX_NUMBER_BYTES) {
         endBlock();
       }
-      ByteUtils.writeUnsignedVarlong(row[0] - last[0], block);
+      ByteUtils.writeVarlong(row[0] - last[0], block);
       for (int i = 1; i < row.length; i++) {
-        ByteUtils.writeUnsignedVarlong(row[i], block);
+        ByteUtils.writeVarlong(row[i], block);
       }
       runs.getLast().furtherRows++;
     }
@@ -174,22 +174,11 @@ final class SortedRuns implements AutoCloseable {
         rows = readBlock(position);
         position += HEADER_BYTES + rows.remaining();
       }
-      row[0] += readNumber();
+      row[0] += ByteUtils.readVarlong(rows);
       for (int i = 1; i < row.length; i++) {
-        row[i] = readNumber();
+        row[i] = ByteUtils.readVarlong(rows);
       }
       furtherRows--;
-    }
-
-    private long readNumber() {
-      long value = 0;
-      for (int shift = 0; ; shift += 7) {
-        byte part = rows.get();
-        value |= (part & 0x7FL) << shift;
-        if (part >= 0) {
-          return value;
-        }
-      }
     }
   }
 

@@ -1,5 +1,8 @@
 package io.dure.log.format;
 
+import static org.apache.kafka.common.utils.internals.ByteUtils.sizeOfVarlong;
+import static org.apache.kafka.common.utils.internals.ByteUtils.writeVarlong;
+
 import io.dure.base.Check;
 import io.dure.log.PartitionLog;
 import java.nio.ByteBuffer;
@@ -40,22 +43,22 @@ public final class BatchBuilder {
     long timestampDelta = timestampMs - baseTimestamp;
     int body =
         1
-            + varintSize(timestampDelta)
-            + varintSize(count)
+            + sizeOfVarlong(timestampDelta)
+            + sizeOfVarlong(count)
             + sizeOf(key)
             + sizeOf(value)
-            + varintSize(headers.size());
+            + sizeOfVarlong(headers.size());
     for (LogRecord.Header header : headers) {
       body += sizeOf(name(header)) + sizeOf(header.value());
     }
-    ensureCapacity(varintSize(body) + body);
-    putVarint(body);
+    ensureCapacity(sizeOfVarlong(body) + body);
+    writeVarlong(body, bytes);
     bytes.put((byte) 0);
-    putVarint(timestampDelta);
-    putVarint(count);
+    writeVarlong(timestampDelta, bytes);
+    writeVarlong(count, bytes);
     put(key);
     put(value);
-    putVarint(headers.size());
+    writeVarlong(headers.size(), bytes);
     for (LogRecord.Header header : headers) {
       put(name(header));
       put(header.value());
@@ -114,30 +117,12 @@ public final class BatchBuilder {
   }
 
   private static int sizeOf(Optional<byte[]> field) {
-    return field.map(f -> varintSize(f.length) + f.length).orElse(varintSize(-1));
+    return field.map(f -> sizeOfVarlong(f.length) + f.length).orElse(sizeOfVarlong(-1));
   }
 
   private void put(Optional<byte[]> field) {
-    putVarint(field.map(f -> f.length).orElse(-1));
+    writeVarlong(field.map(f -> f.length).orElse(-1), bytes);
     field.ifPresent(f -> bytes.put(f));
-  }
-
-  /**
-   * Writes a zigzag varint: seven bits per byte, low bits first. The encoding is the same for 32
-   * and 64 bit fields.
-   */
-  private void putVarint(long value) {
-    long rest = (value << 1) ^ (value >> 63);
-    while ((rest & ~0x7FL) != 0) {
-      bytes.put((byte) ((rest & 0x7F) | 0x80));
-      rest >>>= 7;
-    }
-    bytes.put((byte) rest);
-  }
-
-  private static int varintSize(long value) {
-    long zigzag = (value << 1) ^ (value >> 63);
-    return Math.max(1, (70 - Long.numberOfLeadingZeros(zigzag)) / 7);
   }
 
   private void ensureCapacity(int more) {

@@ -1,7 +1,9 @@
 package io.dure.log.format;
 
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
  * Encodes and decodes transaction markers in Kafka's format: a batch of one record, whose key is a
@@ -33,31 +35,37 @@ public final class ControlBatch {
    * batches.
    */
   public static Optional<TxnMarker> marker(ByteBuffer bytes, int at) {
-    int end = at + (int) BatchFormat.sizeBytes(bytes, at);
     if (BatchFormat.count(bytes, at) < 1) {
       return Optional.empty();
     }
-    int next = Varints.after(bytes, at + BatchFormat.HEADER_BYTES, end); // length
-    next = Varints.after(bytes, next + 1, end); // attributes, time
-    next = Varints.after(bytes, next, end); // offset
-    long keyBytes = Varints.value(bytes, next, end);
-    int key = Varints.after(bytes, next, end);
-    if (keyBytes < KEY_BYTES || keyBytes > end - key) {
+    ByteBuffer record =
+        bytes.slice(at, Math.clamp(BatchFormat.sizeBytes(bytes, at), 0, bytes.limit() - at));
+    try {
+      ByteUtils.readVarint(record.position(BatchFormat.HEADER_BYTES)); // length
+      record.get(); // attributes
+      ByteUtils.readVarlong(record); // timestamp
+      ByteUtils.readVarint(record); // offset
+      short type = field(record).getShort(Short.BYTES);
+      int coordinatorEpoch = field(record).getInt(Short.BYTES);
+      return type != ABORT && type != COMMIT
+          ? Optional.empty()
+          : Optional.of(
+              new TxnMarker(
+                  BatchFormat.producerId(bytes, at),
+                  BatchFormat.producerEpoch(bytes, at),
+                  coordinatorEpoch,
+                  type == COMMIT,
+                  (short) 0));
+    } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException e) {
       return Optional.empty();
     }
-    int valueLength = key + (int) keyBytes;
-    long valueBytes = Varints.value(bytes, valueLength, end);
-    int value = Varints.after(bytes, valueLength, end);
-    short type = bytes.getShort(key + 2);
-    if (valueBytes < VALUE_BYTES || valueBytes > end - value || type < ABORT || type > COMMIT) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        new TxnMarker(
-            BatchFormat.producerId(bytes, at),
-            BatchFormat.producerEpoch(bytes, at),
-            bytes.getInt(value + 2),
-            type == COMMIT,
-            (short) 0));
+  }
+
+  /** Reads a key or a value. */
+  private static ByteBuffer field(ByteBuffer record) {
+    int length = ByteUtils.readVarint(record);
+    ByteBuffer field = record.slice(record.position(), length);
+    record.position(record.position() + length);
+    return field;
   }
 }

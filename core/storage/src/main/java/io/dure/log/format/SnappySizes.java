@@ -1,6 +1,8 @@
 package io.dure.log.format;
 
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
  * Validates the sizes declared in snappy-compressed records. The snappy library allocates the
@@ -20,7 +22,6 @@ final class SnappySizes {
   private static final int MAX_GROWTH = 32;
 
   private static final int SIZE_BYTES = 4;
-  private static final int MAX_VARINT_BYTES = 5;
 
   private SnappySizes() {}
 
@@ -54,14 +55,11 @@ final class SnappySizes {
 
   /** A block starts with its decompressed size as an unsigned varint. */
   private static boolean isPossibleBlock(ByteBuffer b, int from, int end) {
-    long unpacked = 0;
-    for (int i = 0; i < MAX_VARINT_BYTES && from + i < end; i++) {
-      byte part = b.get(from + i);
-      unpacked |= (long) (part & 0x7f) << (7 * i);
-      if (part >= 0) {
-        return unpacked <= (long) MAX_GROWTH * (end - from);
-      }
+    try {
+      int unpacked = ByteUtils.readUnsignedVarint(b.slice(from, end - from));
+      return unpacked >= 0 && unpacked <= (long) MAX_GROWTH * (end - from);
+    } catch (BufferUnderflowException | IllegalArgumentException e) {
+      return false;
     }
-    return false;
   }
 }
