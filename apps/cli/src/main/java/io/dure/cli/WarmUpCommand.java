@@ -58,7 +58,8 @@ final class WarmUpCommand implements Callable<Integer> {
               && run("broker", "balance", "--dry-run")
               && run("group", "list")
               && run("doctor")
-              && run("config", "list");
+              && run("config", "list")
+              && run("produce", TOPIC, "--input", "values", "-m", "{}", "-o", "json");
       return read >= RECORDS && readAgain >= RECORDS && succeeded ? 0 : 1;
     }
   }

@@ -37,7 +37,7 @@ final class CommandOutput {
   }
 
   CommandOutput fact(String name, List<NodeId> nodes) {
-    facts.array(name, list -> nodes.forEach(node -> list.item(node.value())));
+    facts.array(name, list -> nodes.forEach(node -> list.value(node.value())));
     return this;
   }
 

@@ -2,6 +2,14 @@ package io.dure.text;
 
 import static java.lang.reflect.Modifier.isFinal;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.SerializableString;
+import com.fasterxml.jackson.core.io.CharacterEscapes;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -9,7 +17,7 @@ import java.lang.annotation.Target;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
-import java.util.HexFormat;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,9 +52,16 @@ public final class JsonWriter {
         }
       };
 
-  private final StringBuilder out = new StringBuilder(256);
+  private interface Step {
+    void run() throws IOException;
+  }
+
+  private static final JsonFactory FACTORY =
+      new JsonFactoryBuilder().characterEscapes(new QuoteEscapes()).build();
+
+  private final StringWriter out = new StringWriter(256);
+  private final JsonGenerator generator;
   private final boolean exact;
-  private boolean first = true;
 
   /** Creates a writer for display: it omits members without a value, and rounds doubles. */
   public JsonWriter() {
@@ -56,6 +71,11 @@ public final class JsonWriter {
   /** An exact writer writes every member, with {@code null} for no value, and every digit. */
   JsonWriter(boolean exact) {
     this.exact = exact;
+    try {
+      generator = FACTORY.createGenerator(out);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /**
@@ -64,24 +84,22 @@ public final class JsonWriter {
    * {@code toString}, which may be an ID or hide a secret.
    */
   public JsonWriter value(@Nullable Object value) {
-    switch (value) {
-      case null -> literal("null");
+    return switch (value) {
+      case null -> write(generator::writeNull);
       case Optional<?> optional -> value(optional.orElse(null));
       case OptionalLong number -> value(number.isPresent() ? number.getAsLong() : null);
       case Map<?, ?> map -> begin().members(map).end();
       case Record record when COMPONENTS.get(record.getClass()).isPresent() ->
           begin().members(record).end();
-      case Path path -> item(path.toString());
-      case Iterable<?> list -> {
+      case Iterable<?> list when !(list instanceof Path) -> {
         beginArray();
         list.forEach(this::value);
-        endArray();
+        yield endArray();
       }
-      case Double number when !exact -> item(number.doubleValue());
-      case Number _, Boolean _ -> literal(value.toString());
-      default -> item(value.toString());
-    }
-    return this;
+      case Double number when !exact -> write(() -> generator.writeRawValue(rounded(number)));
+      case Number _, Boolean _ -> write(() -> generator.writeRawValue(value.toString()));
+      default -> write(() -> generator.writeString(value.toString()));
+    };
   }
 
   /** Adds the components of a record, or the entries of a map, to the open object. */
@@ -120,35 +138,24 @@ public final class JsonWriter {
 
   /** Begins an object, either as the whole value or in an array. */
   public JsonWriter begin() {
-    comma();
-    out.append('{');
-    first = true;
-    return this;
+    return write(generator::writeStartObject);
   }
 
   public JsonWriter end() {
-    out.append('}');
-    first = false;
-    return this;
+    return write(generator::writeEndObject);
   }
 
   public JsonWriter beginArray() {
-    comma();
-    out.append('[');
-    first = true;
-    return this;
+    return write(generator::writeStartArray);
   }
 
   public JsonWriter endArray() {
-    out.append(']');
-    first = false;
-    return this;
+    return write(generator::writeEndArray);
   }
 
   /** Adds a value that is already JSON, without line breaks or tabs between its tokens. */
   public JsonWriter raw(String name, String json) {
-    name(name).literal(PrintableText.escape(json));
-    return this;
+    return name(name).write(() -> generator.writeRawValue(json));
   }
 
   public JsonWriter object(String name, Consumer<JsonWriter> fill) {
@@ -161,78 +168,56 @@ public final class JsonWriter {
     return endArray();
   }
 
-  public JsonWriter item(long value) {
-    comma();
-    out.append(value);
-    return this;
-  }
-
-  public JsonWriter item(double value) {
-    comma();
-    append(value);
-    return this;
-  }
-
-  public JsonWriter item(String value) {
-    comma();
-    quote(value);
-    return this;
-  }
-
-  /** Writes at most three decimal places, which is enough for display. */
-  private void append(double value) {
+  /** Returns at most three decimal places, which is enough for display. */
+  private static String rounded(double value) {
     if (!Double.isFinite(value)) {
-      out.append('0');
-    } else if (Math.abs(value) >= 1e12) {
-      out.append((long) value);
-    } else {
-      long thousandths = Math.round(value * 1_000);
-      out.append(thousandths / 1_000.0);
+      return "0";
     }
+    return Math.abs(value) >= 1e12
+        ? Long.toString((long) value)
+        : Double.toString(Math.round(value * 1_000) / 1_000.0);
   }
 
   private JsonWriter name(String name) {
-    item(name);
-    out.append(':');
-    first = true;
-    return this;
+    return write(() -> generator.writeFieldName(name));
   }
 
-  private void literal(String json) {
-    comma();
-    out.append(json);
-  }
-
-  private void comma() {
-    if (!first) {
-      out.append(',');
+  private JsonWriter write(Step step) {
+    try {
+      step.run();
+      return this;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    first = false;
   }
 
-  private void quote(String text) {
-    out.append('"');
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (c == '"' || c == '\\') {
-        out.append('\\').append(c);
-      } else if (Character.isSurrogate(c) && !isPaired(text, i)) {
-        out.append("\\u").append(HexFormat.of().toHexDigits(c));
-      } else {
-        PrintableText.append(out, c);
-      }
-    }
-    out.append('"');
-  }
-
-  private static boolean isPaired(String text, int i) {
-    return Character.isHighSurrogate(text.charAt(i))
-        ? i + 1 < text.length() && Character.isLowSurrogate(text.charAt(i + 1))
-        : i > 0 && Character.isHighSurrogate(text.charAt(i - 1));
-  }
-
+  /** Returns the JSON. Nothing may be added afterward. */
   @Override
   public String toString() {
-    return out.toString();
+    write(generator::close);
+    // Control characters occur only in strings, where they may be escaped.
+    return PrintableText.escape(out.toString());
+  }
+
+  /**
+   * Leaves the control characters to {@link PrintableText}, so that all output spells them alike.
+   */
+  private static final class QuoteEscapes extends CharacterEscapes {
+    private static final long serialVersionUID = 1L;
+    private final int[] codes = standardAsciiEscapesForJSON();
+
+    QuoteEscapes() {
+      Arrays.fill(codes, 0, ' ', ESCAPE_NONE);
+    }
+
+    @Override
+    public int[] getEscapeCodesForAscii() {
+      return codes;
+    }
+
+    @Override
+    public @Nullable SerializableString getEscapeSequence(int character) {
+      return null;
+    }
   }
 }

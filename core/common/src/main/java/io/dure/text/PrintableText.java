@@ -19,23 +19,20 @@ public final class PrintableText {
       return text;
     }
     var escaped = new StringBuilder(text.length() + 16);
-    for (int i = 0; i < text.length(); i++) {
-      append(escaped, text.charAt(i));
-    }
+    text.codePoints().forEach(c -> append(escaped, c));
     return escaped.toString();
   }
 
-  /** Appends the character, or its JSON escape sequence if it is a control character. */
-  public static void append(StringBuilder to, char c) {
+  private static void append(StringBuilder to, int c) {
     switch (c) {
       case '\n' -> to.append("\\n");
       case '\r' -> to.append("\\r");
       case '\t' -> to.append("\\t");
       default -> {
         if (isControl(c)) {
-          to.append("\\u").append(HexFormat.of().toHexDigits(c));
+          to.append("\\u").append(HexFormat.of().toHexDigits((char) c));
         } else {
-          to.append(c);
+          to.appendCodePoint(c);
         }
       }
     }
@@ -43,20 +40,24 @@ public final class PrintableText {
 
   /** Returns whether the text has no control character. */
   public static boolean isPrintable(String text) {
-    for (int i = 0; i < text.length(); i++) {
-      if (isControl(text.charAt(i))) {
+    for (int i = 0; i < text.length(); ) {
+      int c = text.codePointAt(i);
+      if (isControl(c)) {
         return false;
       }
+      i += Character.charCount(c);
     }
     return true;
   }
 
   /**
-   * Returns whether this is a C0 or C1 control, a line or paragraph separator, or a character with
-   * the Unicode property Bidi_Control. Joiners are not included: scripts and emoji need them.
+   * Returns whether this is a C0 or C1 control, a line or paragraph separator, an unpaired
+   * surrogate, or a character with the Unicode property Bidi_Control. Joiners are not included:
+   * scripts and emoji need them.
    */
   public static boolean isControl(int c) {
     return Character.isISOControl(c)
+        || (c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)
         || c == 0x061c
         || c == 0x200e
         || c == 0x200f

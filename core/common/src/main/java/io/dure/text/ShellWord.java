@@ -26,14 +26,13 @@ public final class ShellWord {
       return "'" + text.replace("'", "'\\''") + "'";
     }
     var word = new StringBuilder("$'");
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
+    for (int c : text.codePoints().toArray()) {
       // An escaped quote would end the word in a shell that does not support this form.
       if (c == '\'' || c == '\\' || PrintableText.isControl(c)) {
-        byte[] bytes = String.valueOf(c).getBytes(StandardCharsets.UTF_8);
+        byte[] bytes = Character.toString(c).getBytes(StandardCharsets.UTF_8);
         word.append(HexFormat.of().withPrefix("\\x").formatHex(bytes));
       } else {
-        word.append(c);
+        word.appendCodePoint(c);
       }
     }
     return word.append('\'').toString();

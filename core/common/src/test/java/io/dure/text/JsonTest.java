@@ -62,12 +62,17 @@ class JsonTest {
   }
 
   @Test
+  void backspaceAndFormFeedAreWrittenAsNumbers() {
+    assertThat(Json.write(Map.of("\b", "\f\\b"))).isEqualTo("{\"\\u0008\":\"\\u000c\\\\b\"}");
+  }
+
+  @Test
   void commandsAndPagesEscapeTheSameCharacters() {
     String text = "\u0085\u2028\u2066\ud800😀";
     String escaped = "\"\\u0085\\u2028\\u2066\\ud800😀\"";
 
     assertThat(Json.write(text)).isEqualTo(escaped);
-    assertThat(new JsonWriter().item(text)).hasToString(escaped);
+    assertThat(new JsonWriter().value(text)).hasToString(escaped);
   }
 
   @Test

@@ -59,7 +59,7 @@ public final class History implements AutoCloseable {
    */
   public synchronized String write(long sinceMs) {
     var json = new JsonWriter().begin();
-    json.array("columns", into -> SampleSeries.COLUMNS.forEach(into::item));
+    json.put("columns", SampleSeries.COLUMNS);
     recent.write(json, sinceMs);
     json.array("coarse", into -> coarse.forEach(each -> each.write(into.begin(), sinceMs).end()));
     return json.end().toString();

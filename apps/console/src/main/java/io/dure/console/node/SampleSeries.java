@@ -99,7 +99,7 @@ final class SampleSeries {
             if (sample[0] > sinceMs) {
               into.beginArray();
               for (double value : sample) {
-                into.item(value);
+                into.value(value);
               }
               into.endArray();
             }
