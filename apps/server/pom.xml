@@ -26,6 +26,12 @@
       <artifactId>logback-classic</artifactId>
       <version>${logback.version}</version>
     </dependency>
+    <!-- For recover-metadata; a broker does not load it. -->
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+      <version>${picocli.version}</version>
+    </dependency>
     <!-- Part of dure.jar, but not used by the server. -->
     <dependency>
       <groupId>io.dure</groupId>

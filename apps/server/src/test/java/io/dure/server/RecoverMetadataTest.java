@@ -200,7 +200,7 @@ class RecoverMetadataTest {
 
   @Test
   void unknownOutputFormatIsRejected() {
-    assertThat(run("-o", "xml")).contains("-o must be text or json, not xml");
+    assertThat(run("-o", "xml")).contains("--output", "TEXT, JSON", "xml");
     assertThat(status).isEqualTo(2);
   }
 }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
+import picocli.CommandLine.Help.Ansi;
 
 /** Generates the reference of commands from their help. */
 class CommandsPageTest {
@@ -32,7 +33,7 @@ class CommandsPageTest {
           "start",
           Arguments.help(List.of("--help")).orElseThrow(),
           "recover-metadata",
-          RecoverMetadata.HELP);
+          new RecoverMetadata(System.out).parser().getUsageMessage(Ansi.OFF));
 
   private final CommandLine dure = DureCommand.line();
   private final List<Entry> connection =

@@ -83,13 +83,9 @@ public final class Arguments {
 
   private Arguments() {}
 
-  public static boolean isHelpRequested(List<String> args) {
-    return args.contains("--help") || args.contains("-h");
-  }
-
   /** Returns the text to print instead of starting a broker, if the arguments ask for one. */
   public static Optional<String> help(List<String> args) {
-    if (isHelpRequested(args)) {
+    if (args.contains("--help") || args.contains("-h")) {
       return Optional.of(HELP);
     }
     return args.contains("--list-settings") ? Optional.of(listSettings()) : Optional.empty();
