@@ -3,6 +3,7 @@ package io.dure.cli.security;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.InputLines;
+import io.dure.cli.terminal.TerminalOutput;
 import io.dure.security.SaslText;
 import io.dure.text.TextInput;
 import java.io.Console;
@@ -56,6 +57,9 @@ final class PasswordOptions {
       throw new CommandException(
           "the password contains characters that clients encode inconsistently; choose a"
               + " different password");
+    }
+    if (!password.equals(password.strip())) {
+      TerminalOutput.standardError().line("warning: the password starts or ends with a space");
     }
     return password;
   }

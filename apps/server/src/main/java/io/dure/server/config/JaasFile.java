@@ -21,6 +21,9 @@ final class JaasFile {
 
   private static final String SECTION = "KafkaServer";
 
+  /** The JDK's parser opens the file itself. */
+  private static final String ENCODING = ". The file must be UTF-8 without a byte order mark";
+
   private JaasFile() {}
 
   /**
@@ -35,7 +38,7 @@ final class JaasFile {
       modules = sections.getAppConfigurationEntry(SECTION);
     }
     if (modules == null) {
-      throw rejected(file, "it has no section named %s or %s".formatted(SECTION, own));
+      throw rejected(file, "it has no section named %s or %s".formatted(SECTION, own) + ENCODING);
     }
     var texts = new EnumMap<Mechanism, String>(Mechanism.class);
     for (AppConfigurationEntry module : modules) {
@@ -44,6 +47,9 @@ final class JaasFile {
           texts.putIfAbsent(mechanism, JaasEntry.of(module).text());
         }
       }
+    }
+    if (texts.toString().indexOf('\ufffd') >= 0) {
+      throw rejected(file, "an option cannot be decoded" + ENCODING);
     }
     if (texts.isEmpty()) {
       throw rejected(
@@ -66,7 +72,8 @@ final class JaasFile {
       // The parser's message may contain a password.
       throw rejected(
           file,
-          "invalid syntax; values must be quoted, and modules and sections must end with ';'");
+          "invalid syntax; values must be quoted, and modules and sections must end with ';'"
+              + ENCODING);
     }
   }
 

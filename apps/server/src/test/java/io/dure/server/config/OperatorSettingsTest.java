@@ -8,6 +8,7 @@ import io.dure.config.NodeKeys;
 import io.dure.net.login.LoginSettings;
 import io.dure.net.login.Mechanism;
 import io.dure.server.directory.MetaProperties;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -254,6 +255,22 @@ class OperatorSettingsTest {
     assertThatThrownBy(() -> config("listeners=SASL_PLAINTEXT://:1", JaasFile.KEY + "=" + file))
         .hasMessageContaining("invalid syntax")
         .hasMessageNotContaining("hidden");
+  }
+
+  @Test
+  void jaasFileInAnotherEncodingIsRejectedWithTheCause() throws Exception {
+    String text =
+        "KafkaServer { org.apache.kafka.common.security.plain.PlainLoginModule required user_a=\"é\"; };";
+    for (byte[] bytes :
+        List.of(
+            text.getBytes(StandardCharsets.ISO_8859_1),
+            text.getBytes(StandardCharsets.UTF_16),
+            ("\ufeff" + text).getBytes(StandardCharsets.UTF_8))) {
+      Path file = Files.write(directory.resolve("jaas"), bytes);
+
+      assertThatThrownBy(() -> config("listeners=SASL_PLAINTEXT://:1", JaasFile.KEY + "=" + file))
+          .hasMessageContaining("must be UTF-8 without a byte order mark");
+    }
   }
 
   // ---- others

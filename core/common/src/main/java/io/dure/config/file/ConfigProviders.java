@@ -1,6 +1,11 @@
 package io.dure.config.file;
 
 import io.dure.config.ConfigException;
+import io.dure.text.ErrorText;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.StringReader;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -53,7 +58,7 @@ final class ConfigProviders {
     ConfigProvider provider =
         switch (written.getOrDefault(classKey, "").trim()) {
           case PACKAGE + "EnvVarConfigProvider" -> new EnvVarConfigProvider(variables);
-          case PACKAGE + "FileConfigProvider" -> new FileConfigProvider();
+          case PACKAGE + "FileConfigProvider" -> new SettingsFileProvider();
           case PACKAGE + "DirectoryConfigProvider" -> new DirectoryConfigProvider();
           default ->
               throw new ConfigException(
@@ -116,5 +121,17 @@ final class ConfigProviders {
               .formatted(key, reference, KEY, provider));
     }
     return value;
+  }
+
+  /** Decodes its files as {@link SettingsFile} does. */
+  private static final class SettingsFileProvider extends FileConfigProvider {
+    @Override
+    protected Reader reader(Path file) {
+      try {
+        return new StringReader(SettingsFile.text(file));
+      } catch (IOException e) {
+        throw new KafkaException(ErrorText.of(e), e); // the superclass would hide the reason
+      }
+    }
   }
 }

@@ -48,11 +48,7 @@ public final class SettingsFile {
   public static Map<String, String> read(String name) throws ConfigException {
     var properties = new Properties();
     try {
-      String text = TextInput.read(Path.of(name));
-      properties.load(new StringReader(text));
-      if (properties.toString().indexOf(TextInput.UNDECODABLE) >= 0) {
-        TextInput.requireDecoded(COMMENT.matcher(text).replaceAll(""));
-      }
+      properties.load(new StringReader(text(Path.of(name))));
     } catch (NoSuchFileException e) {
       throw new ConfigException("no such file");
     } catch (AccessDeniedException e) {
@@ -63,5 +59,16 @@ public final class SettingsFile {
     var settings = new HashMap<String, String>();
     properties.forEach((key, value) -> settings.put(key.toString(), value.toString()));
     return settings;
+  }
+
+  /** Returns the text of a file. Fails if a key or a value could not be decoded. */
+  static String text(Path file) throws IOException {
+    String text = TextInput.read(file);
+    var properties = new Properties();
+    properties.load(new StringReader(text));
+    if (properties.toString().indexOf(TextInput.UNDECODABLE) >= 0) {
+      TextInput.requireDecoded(COMMENT.matcher(text).replaceAll(""));
+    }
+    return text;
   }
 }

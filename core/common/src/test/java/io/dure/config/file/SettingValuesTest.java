@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.config.ConfigException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -38,6 +39,16 @@ class SettingValuesTest {
                 "b", "${vault:" + file + ":key}",
                 "c", "${dir:" + directory + ":secrets}"))
         .isEqualTo(Map.of("a", "$1\\${env:B} and two", "b", "three", "c", "key=three"));
+  }
+
+  @Test
+  void providedFileIsDecodedLikeASettingsFile() throws Exception {
+    Path file = Files.writeString(directory.resolve("secrets"), "key=é", StandardCharsets.UTF_16);
+    String reference = "${vault:" + file + ":key}";
+    assertThat(resolve("a", reference)).containsEntry("a", "é");
+
+    Files.writeString(file, "key=é", StandardCharsets.ISO_8859_1);
+    assertThatThrownBy(() -> resolve("a", reference)).hasMessageContaining("line 1 is not valid");
   }
 
   @Test
