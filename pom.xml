@@ -16,6 +16,8 @@
     <module>core/common</module>
     <module>core/storage</module>
     <module>core/metadata</module>
+    <module>core/schema</module>
+    <module>core/http</module>
     <module>core/node</module>
     <module>core/broker</module>
     <module>features/queues</module>

@@ -23,6 +23,11 @@
     </dependency>
     <dependency>
       <groupId>io.dure</groupId>
+      <artifactId>dure-http</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.dure</groupId>
       <artifactId>dure-tools</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -45,6 +50,20 @@
     <dependency>
       <groupId>io.dure</groupId>
       <artifactId>dure-metadata</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dure</groupId>
+      <artifactId>dure-schema</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dure</groupId>
+      <artifactId>dure-http</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

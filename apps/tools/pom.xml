@@ -13,7 +13,7 @@
 
   <artifactId>dure-tools</artifactId>
   <name>Dure tools</name>
-  <description>Planning, cluster checks, schemas and record filters for the command line and the console</description>
+  <description>Planning, cluster checks and record filters for the command line and the console</description>
 
   <dependencies>
     <dependency>
@@ -21,65 +21,10 @@
       <artifactId>dure-metadata</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- Parses schemas and JSON records. -->
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-      <version>${jackson.version}</version>
-    </dependency>
-    <!-- Converts Avro records. Its other dependencies are needed only for Avro container files. -->
-    <dependency>
-      <groupId>org.apache.avro</groupId>
-      <artifactId>avro</artifactId>
-      <version>${avro.version}</version>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <!-- Converts Protobuf records. -->
-    <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java</artifactId>
-      <version>${protobuf.version}</version>
-    </dependency>
-    <!-- Parses the text of Protobuf schemas. The excluded libraries are needed only to generate code. -->
-    <dependency>
-      <groupId>com.squareup.wire</groupId>
-      <artifactId>wire-schema-jvm</artifactId>
-      <version>${wire.version}</version>
-      <exclusions>
-        <exclusion>
-          <groupId>com.google.guava</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.palantir.javapoet</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.squareup</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.jetbrains</groupId>
-          <artifactId>annotations</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <!-- Validates records before they are written with a JSON Schema. YAML and formats are not used. -->
-    <dependency>
-      <groupId>com.networknt</groupId>
-      <artifactId>json-schema-validator</artifactId>
-      <version>${json-schema-validator.version}</version>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
+      <groupId>io.dure</groupId>
+      <artifactId>dure-schema</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <!-- Evaluates filter expressions (CEL). The artifact dev.cel:cel would add unused extensions and a YAML parser. -->
     <dependency>

@@ -79,6 +79,20 @@
     </dependency>
     <dependency>
       <groupId>io.dure</groupId>
+      <artifactId>dure-schema</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dure</groupId>
+      <artifactId>dure-http</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dure</groupId>
       <artifactId>dure-tools</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

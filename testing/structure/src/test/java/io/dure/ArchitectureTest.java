@@ -123,7 +123,9 @@ class ArchitectureTest {
           "runtime.partition",
           List.of("api", "replica", "append", "read", "repair"),
           "console",
-          List.of("login", "http", "node", "records", "access", "security", "metrics", "api"),
+          List.of("node", "records", "access", "security", "metrics", "api"),
+          "http",
+          List.of("login"),
           "controller",
           List.of(
               "api",
@@ -271,6 +273,7 @@ class ArchitectureTest {
             + "backup broker.operation broker.config broker.group broker.txn controller.api controller.state");
     allowedDependencies.put("doctor", Set.of("base", "text", "model", "rpc"));
     allowedDependencies.put("schema", Set.of("base", "text", "client"));
+    allowedDependencies.put("http", Set.of("base", "text", "config", "security", "metadata"));
     allowedDependencies.put("search", Set.of("text", "schema"));
     allowedDependencies.put("admin", Set.of("base", "text", "model", "security", "rpc"));
     allowedDependencies.put("client", Set.of("base", "text", "wire", "security"));
@@ -282,7 +285,7 @@ class ArchitectureTest {
         "console",
         union(
             Set.of("base", "text", "model", "admin", "security", "metadata", "rpc", "doctor"),
-            Set.of("search"),
+            Set.of("search", "http"),
             Set.of("schema", "config", "wire", "log.format", "client")));
     // The CLI is an ordinary client. Brokers are started by the launcher, not by the CLI.
     allowedDependencies.put(

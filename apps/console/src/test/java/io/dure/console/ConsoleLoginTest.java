@@ -3,11 +3,11 @@ package io.dure.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Endpoint;
-import io.dure.console.http.ConsoleSettings;
-import io.dure.console.http.ConsoleSettings.Write;
-import io.dure.console.http.OriginCheck;
-import io.dure.console.login.FakeAccounts;
 import io.dure.console.node.GroupReader;
+import io.dure.http.ConsoleSettings;
+import io.dure.http.ConsoleSettings.Write;
+import io.dure.http.OriginCheck;
+import io.dure.http.login.FakeAccounts;
 import io.dure.rpc.Denial;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Endpoint;
-import io.dure.console.http.ConsoleSettings;
-import io.dure.console.http.ConsoleSettings.Write;
-import io.dure.console.login.FakeAccounts;
 import io.dure.console.records.LocalRecordReader;
 import io.dure.console.records.LocalRecordReader.Entry;
 import io.dure.console.records.LocalRecordReader.Visible;
+import io.dure.http.ConsoleSettings;
+import io.dure.http.ConsoleSettings.Write;
+import io.dure.http.login.FakeAccounts;
 import io.dure.metadata.MetadataRecord;
 import io.dure.rpc.ConsoleRequest;
 import io.dure.rpc.ConsoleRequest.Content;

@@ -4,7 +4,7 @@ import static io.dure.text.ProgramName.DURE;
 
 import io.dure.admin.Grant;
 import io.dure.admin.Grant.Use;
-import io.dure.console.login.ConsoleUser;
+import io.dure.http.login.ConsoleUser;
 import io.dure.rpc.Denial;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;

@@ -1,9 +1,9 @@
 package io.dure.console.access;
 
-import io.dure.console.http.Page;
-import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient.Rejected;
 import io.dure.console.node.NodeView;
+import io.dure.http.Page;
+import io.dure.http.Response;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 

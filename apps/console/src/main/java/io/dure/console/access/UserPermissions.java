@@ -1,8 +1,8 @@
 package io.dure.console.access;
 
-import io.dure.console.login.Accounts;
-import io.dure.console.login.ConsoleUser;
 import io.dure.console.node.ClusterClient.Rejected;
+import io.dure.http.login.Accounts;
+import io.dure.http.login.ConsoleUser;
 import io.dure.metadata.Access;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;

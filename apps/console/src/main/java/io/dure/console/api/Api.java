@@ -2,9 +2,6 @@ package io.dure.console.api;
 
 import io.dure.console.access.UserPermissions;
 import io.dure.console.access.VisibleNode;
-import io.dure.console.http.Page;
-import io.dure.console.http.Query;
-import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.ClusterReader;
 import io.dure.console.node.Doctor;
@@ -12,6 +9,9 @@ import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
 import io.dure.console.node.NodeView;
 import io.dure.console.records.RecordEditor;
+import io.dure.http.Page;
+import io.dure.http.Query;
+import io.dure.http.Response;
 import java.io.IOException;
 
 /**

@@ -1,11 +1,11 @@
 package io.dure.console.api;
 
-import io.dure.console.http.Query;
-import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.LocalNode;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
+import io.dure.http.Query;
+import io.dure.http.Response;
 import io.dure.rpc.ConsoleRequest.Clients;
 import io.dure.text.JsonWriter;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.dure.console.api;
 
 import io.dure.console.access.UserPermissions;
-import io.dure.console.http.Query;
-import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.ClusterReader;
+import io.dure.http.Query;
+import io.dure.http.Response;
 import io.dure.rpc.AdminRequest.ListDeletedTopics;
 import io.dure.rpc.AdminRequest.PurgeTopic;
 import io.dure.rpc.AdminRequest.RestoreTopic;

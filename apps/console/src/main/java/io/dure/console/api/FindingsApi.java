@@ -2,8 +2,6 @@ package io.dure.console.api;
 
 import io.dure.base.Endpoint;
 import io.dure.console.access.UserPermissions;
-import io.dure.console.http.Query;
-import io.dure.console.http.Response;
 import io.dure.console.node.Doctor;
 import io.dure.console.node.Events;
 import io.dure.console.node.NodeView;
@@ -14,6 +12,8 @@ import io.dure.doctor.Finding;
 import io.dure.doctor.FindingTexts;
 import io.dure.doctor.Observations.Reachability;
 import io.dure.doctor.Procedures;
+import io.dure.http.Query;
+import io.dure.http.Response;
 import io.dure.metadata.BrokerImage;
 import io.dure.model.BackupHealth;
 import io.dure.model.BackupStatus;

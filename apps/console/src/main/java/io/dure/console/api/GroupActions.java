@@ -2,8 +2,6 @@ package io.dure.console.api;
 
 import io.dure.admin.OffsetReset;
 import io.dure.admin.OffsetUndo;
-import io.dure.console.http.Query;
-import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.ClusterReader;
 import io.dure.console.node.GroupLag;
@@ -11,6 +9,8 @@ import io.dure.console.node.GroupReader.Committed;
 import io.dure.console.node.GroupReader.Group;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.TopicStatistics;
+import io.dure.http.Query;
+import io.dure.http.Response;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;

@@ -1,13 +1,13 @@
 package io.dure.console.api;
 
-import io.dure.console.http.Query;
-import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.GroupProgress;
 import io.dure.console.node.GroupReader.Group;
 import io.dure.console.node.GroupReader.Listing;
 import io.dure.console.node.LagMonitor.TopicLag;
 import io.dure.console.node.NodeView;
+import io.dure.http.Query;
+import io.dure.http.Response;
 import io.dure.text.JsonWriter;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,13 +1,13 @@
 package io.dure.console.api;
 
 import io.dure.base.NodeId;
-import io.dure.console.http.Query;
-import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.MirrorLookup;
 import io.dure.console.node.NodeView;
 import io.dure.doctor.Checkup;
 import io.dure.doctor.MirrorCheck;
+import io.dure.http.Query;
+import io.dure.http.Response;
 import io.dure.model.CopySeal;
 import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorPhase;

@@ -1,6 +1,6 @@
 package io.dure.console.api;
 
-import io.dure.console.http.Query;
+import io.dure.http.Query;
 import java.util.List;
 import java.util.function.Function;
 

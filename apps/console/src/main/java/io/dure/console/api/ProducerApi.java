@@ -1,10 +1,10 @@
 package io.dure.console.api;
 
 import io.dure.base.NodeId;
-import io.dure.console.http.Query;
-import io.dure.console.http.Response;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
+import io.dure.http.Query;
+import io.dure.http.Response;
 import io.dure.rpc.AdminRequest.ListTopicProducers;
 import io.dure.rpc.TopicProducer;
 import java.util.List;

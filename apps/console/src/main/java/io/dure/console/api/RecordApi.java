@@ -1,8 +1,6 @@
 package io.dure.console.api;
 
 import io.dure.base.NodeId;
-import io.dure.console.http.Query;
-import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
@@ -11,6 +9,8 @@ import io.dure.console.records.PageOrder;
 import io.dure.console.records.RecordJson;
 import io.dure.console.records.RecordPage;
 import io.dure.console.records.RecordParameters;
+import io.dure.http.Query;
+import io.dure.http.Response;
 import io.dure.metadata.TopicImage;
 import io.dure.model.TierUsage;
 import io.dure.rpc.BackupAdminRequest.DescribeTiers;

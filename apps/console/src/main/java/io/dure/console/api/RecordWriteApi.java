@@ -2,13 +2,13 @@ package io.dure.console.api;
 
 import io.dure.base.NodeId;
 import io.dure.console.access.RecordAccess;
-import io.dure.console.http.Query;
-import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
 import io.dure.console.records.KeyLookup;
 import io.dure.console.records.RecordEditor;
+import io.dure.http.Query;
+import io.dure.http.Response;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.LogRecord;
 import io.dure.metadata.TopicImage;

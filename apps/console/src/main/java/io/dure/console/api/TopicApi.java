@@ -2,14 +2,14 @@ package io.dure.console.api;
 
 import io.dure.config.Scope;
 import io.dure.console.access.UserPermissions;
-import io.dure.console.http.Query;
-import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.ClusterReader;
 import io.dure.console.node.MirrorLookup;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
 import io.dure.console.node.TopicStatistics;
+import io.dure.http.Query;
+import io.dure.http.Response;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.BackupAdminRequest.DescribeTiers;

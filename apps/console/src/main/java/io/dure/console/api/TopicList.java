@@ -1,14 +1,14 @@
 package io.dure.console.api;
 
 import io.dure.base.TopicId;
-import io.dure.console.http.Query;
-import io.dure.console.http.Response;
 import io.dure.console.node.LagMonitor.TopicLag;
 import io.dure.console.node.MirrorLookup;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PartitionSummary;
 import io.dure.console.node.TopicStatistics;
 import io.dure.console.node.TopicStatistics.Totals;
+import io.dure.http.Query;
+import io.dure.http.Response;
 import io.dure.metadata.TopicImage;
 import io.dure.text.JsonWriter;
 import java.util.Comparator;

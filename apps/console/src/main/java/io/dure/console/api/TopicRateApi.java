@@ -1,10 +1,10 @@
 package io.dure.console.api;
 
-import io.dure.console.http.Query;
-import io.dure.console.http.Response;
 import io.dure.console.node.ClusterReader;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.TopicStatistics;
+import io.dure.http.Query;
+import io.dure.http.Response;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.text.JsonWriter;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.dure.console.api;
 
-import io.dure.console.http.Page;
-import io.dure.console.http.Query;
-import io.dure.console.http.Response;
-import io.dure.console.login.ConsoleUser;
+import io.dure.http.Page;
+import io.dure.http.Query;
+import io.dure.http.Response;
+import io.dure.http.login.ConsoleUser;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;

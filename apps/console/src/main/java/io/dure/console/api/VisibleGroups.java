@@ -1,12 +1,12 @@
 package io.dure.console.api;
 
 import io.dure.console.access.UserPermissions;
-import io.dure.console.http.Query;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.GroupReader.Group;
 import io.dure.console.node.GroupReader.Listing;
 import io.dure.console.node.LagMonitor;
 import io.dure.console.node.LagMonitor.TopicLag;
+import io.dure.http.Query;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.Comparator;

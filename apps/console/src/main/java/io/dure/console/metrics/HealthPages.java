@@ -1,9 +1,9 @@
 package io.dure.console.metrics;
 
-import io.dure.console.http.Page;
-import io.dure.console.http.Query;
-import io.dure.console.http.Response;
 import io.dure.console.node.NodeView;
+import io.dure.http.Page;
+import io.dure.http.Query;
+import io.dure.http.Response;
 import java.util.List;
 
 /**

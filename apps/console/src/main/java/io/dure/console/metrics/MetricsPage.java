@@ -1,9 +1,6 @@
 package io.dure.console.metrics;
 
 import io.dure.base.NodeId;
-import io.dure.console.http.Page;
-import io.dure.console.http.Query;
-import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
@@ -12,6 +9,9 @@ import io.dure.console.node.LocalNode;
 import io.dure.console.node.MirrorLookup;
 import io.dure.console.node.NodeMetrics;
 import io.dure.console.node.NodeView;
+import io.dure.http.Page;
+import io.dure.http.Query;
+import io.dure.http.Response;
 import io.dure.memory.MemoryUse;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;

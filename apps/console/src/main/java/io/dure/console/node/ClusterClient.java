@@ -1,8 +1,8 @@
 package io.dure.console.node;
 
 import io.dure.base.NodeId;
-import io.dure.console.http.Response;
-import io.dure.console.login.ConsoleUser;
+import io.dure.http.Response;
+import io.dure.http.login.ConsoleUser;
 import io.dure.rpc.AdminRequest;
 import io.dure.wire.WireError;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.dure.console.records;
 
-import io.dure.console.http.Query;
+import io.dure.http.Query;
 import io.dure.rpc.ConsoleRequest.From;
 import io.dure.rpc.ConsoleRequest.Messages;
 import io.dure.rpc.ConsoleRequest.OneRecord;

@@ -2,8 +2,8 @@ package io.dure.console.security;
 
 import io.dure.admin.AclFields;
 import io.dure.admin.Grant;
-import io.dure.console.http.Query;
-import io.dure.console.http.Query.InvalidQueryException;
+import io.dure.http.Query;
+import io.dure.http.Query.InvalidQueryException;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.PatternType;

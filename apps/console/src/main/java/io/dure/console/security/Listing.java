@@ -1,7 +1,7 @@
 package io.dure.console.security;
 
-import io.dure.console.http.Query;
-import io.dure.console.http.Response;
+import io.dure.http.Query;
+import io.dure.http.Response;
 import io.dure.text.JsonWriter;
 import java.util.Collection;
 import java.util.List;

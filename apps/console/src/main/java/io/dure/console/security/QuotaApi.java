@@ -3,11 +3,11 @@ package io.dure.console.security;
 import static io.dure.console.node.ClusterClient.RESPONSE_TIMEOUT_MS;
 import static io.dure.console.node.ClusterClient.check;
 
-import io.dure.console.http.Query;
-import io.dure.console.http.Query.InvalidQueryException;
-import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.NodeView;
+import io.dure.http.Query;
+import io.dure.http.Query.InvalidQueryException;
+import io.dure.http.Response;
 import io.dure.metadata.QuotaEntity;
 import io.dure.metadata.QuotasImage.Quotas;
 import java.math.BigDecimal;

@@ -5,12 +5,12 @@ import static io.dure.console.node.ClusterClient.check;
 
 import io.dure.admin.Grant;
 import io.dure.client.ScramKeys;
-import io.dure.console.http.Query;
-import io.dure.console.http.Query.InvalidQueryException;
-import io.dure.console.http.Response;
-import io.dure.console.login.ConsoleUser;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.NodeView;
+import io.dure.http.Query;
+import io.dure.http.Query.InvalidQueryException;
+import io.dure.http.Response;
+import io.dure.http.login.ConsoleUser;
 import io.dure.metadata.ClusterImage;
 import io.dure.security.Acl;
 import io.dure.security.SaslText;

@@ -2,15 +2,16 @@ package io.dure.console.api;
 
 import io.dure.console.FakeNode;
 import io.dure.console.access.UserPermissions;
-import io.dure.console.http.Query;
-import io.dure.console.http.Response;
-import io.dure.console.login.ConsoleUser;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.Doctor;
 import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
 import io.dure.console.node.NodeView;
 import io.dure.console.records.RecordEditor;
+import io.dure.http.Query;
+import io.dure.http.Response;
+import io.dure.http.login.Accounts;
+import io.dure.http.login.ConsoleUser;
 import io.dure.schema.SchemaDecoder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -86,5 +87,11 @@ public final class ApiClient {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Returns the permissions of a user who is logged in. */
+  static UserPermissions permissionsOf(String user, Accounts accounts) {
+    return new UserPermissions(
+        new ConsoleUser("User:" + user, "127.0.0.1", false), Optional.of(accounts));
   }
 }

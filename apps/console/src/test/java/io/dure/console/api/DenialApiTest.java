@@ -15,9 +15,9 @@ import io.dure.base.NodeId;
 import io.dure.console.FakeNode;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.access.VisibleNode;
-import io.dure.console.http.Query;
-import io.dure.console.http.Response;
-import io.dure.console.login.FakeAccounts;
+import io.dure.http.Query;
+import io.dure.http.Response;
+import io.dure.http.login.FakeAccounts;
 import io.dure.metadata.MetadataRecord.AclCreated;
 import io.dure.rpc.Denial;
 import io.dure.security.Acl;
@@ -57,7 +57,7 @@ class DenialApiTest {
   }
 
   private String list(String user) {
-    UserPermissions permissions = accounts.of(user);
+    UserPermissions permissions = ApiClient.permissionsOf(user, accounts);
     var api = new DenialApi(new VisibleNode(node, permissions), permissions);
     Response response = api.list(new Query("GET", "/api/denials", Map.of()));
     return new String(response.body(), StandardCharsets.UTF_8);

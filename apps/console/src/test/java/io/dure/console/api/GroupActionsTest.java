@@ -3,9 +3,9 @@ package io.dure.console.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.console.FakeNode;
-import io.dure.console.login.FakeAccounts;
 import io.dure.console.node.GroupReader.Committed;
 import io.dure.console.node.GroupReader.Member;
+import io.dure.http.login.FakeAccounts;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.List;
@@ -92,7 +92,7 @@ class GroupActionsTest {
   void changeOfSeveralPartsIsNotStartedWithoutAllPermissions() {
     var accounts = new FakeAccounts();
     accounts.allow("ann", AclOperation.DESCRIBE, ResourceType.TOPIC, "orders");
-    var ann = new ApiClient(node, accounts.of("ann"), true);
+    var ann = new ApiClient(node, ApiClient.permissionsOf("ann", accounts), true);
     String reset = "group=billing&to=earliest";
 
     assertThat(ann.get("group/reset", reset)).contains("group billing does not exist");

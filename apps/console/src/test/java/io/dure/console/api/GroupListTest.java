@@ -3,10 +3,10 @@ package io.dure.console.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.console.FakeNode;
-import io.dure.console.login.FakeAccounts;
 import io.dure.console.node.GroupReader.Committed;
 import io.dure.console.node.GroupReader.Group;
 import io.dure.console.node.GroupReader.Member;
+import io.dure.http.login.FakeAccounts;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;
@@ -73,7 +73,7 @@ class GroupListTest {
     var accounts = new FakeAccounts();
     accounts.allow("ann", AclOperation.DESCRIBE, ResourceType.CLUSTER, "kafka-cluster");
     accounts.allow("ann", AclOperation.DESCRIBE, ResourceType.TOPIC, "orders");
-    var ann = new ApiClient(node, accounts.of("ann"), true);
+    var ann = new ApiClient(node, ApiClient.permissionsOf("ann", accounts), true);
     ann.get("groups", "");
     node.advance(60_000);
     assertThat(ann.get("findings", "")).contains("findings").doesNotContain("billing");
@@ -131,7 +131,7 @@ class GroupListTest {
     node.committed = List.of(new Committed("orders", 0, 90), new Committed("hidden", 0, 0));
     var accounts = new FakeAccounts();
     accounts.allow("ann", AclOperation.DESCRIBE, ResourceType.TOPIC, "orders");
-    var ann = new ApiClient(node, accounts.of("ann"), true);
+    var ann = new ApiClient(node, ApiClient.permissionsOf("ann", accounts), true);
     assertThat(ann.get("topics", "")).contains("\"groups\":0");
     assertThat(ann.get("groups", "topic=orders")).doesNotContain("billing");
 

@@ -13,11 +13,11 @@ import static io.dure.rpc.SampleMirrors.unreachable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.console.FakeNode;
-import io.dure.console.http.Query;
-import io.dure.console.login.FakeAccounts;
 import io.dure.console.metrics.MetricsPage;
 import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
+import io.dure.http.Query;
+import io.dure.http.login.FakeAccounts;
 import io.dure.model.MirrorFinding.Code;
 import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorReport;
@@ -183,7 +183,7 @@ class MirrorApiTest {
 
   @Test
   void mirrorsRequireDescribeOnCluster() {
-    var denied = new ApiClient(node, new FakeAccounts().of("ann"), true);
+    var denied = new ApiClient(node, ApiClient.permissionsOf("ann", new FakeAccounts()), true);
 
     assertThat(denied.get("mirrors", "")).startsWith("403");
     assertThat(denied.get("mirror", "mirror=old")).startsWith("403");

@@ -3,12 +3,12 @@ package io.dure.console.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.console.FakeNode;
-import io.dure.console.http.Query;
-import io.dure.console.login.FakeAccounts;
 import io.dure.console.metrics.MetricsPage;
 import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
 import io.dure.console.node.GroupReader.Group;
+import io.dure.http.Query;
+import io.dure.http.login.FakeAccounts;
 import io.dure.rpc.QueueReport;
 import io.dure.rpc.ShareStatus;
 import io.dure.rpc.ShareSummary;
@@ -114,7 +114,8 @@ class QueueApiTest {
   @Test
   void pageObeysAcls() {
     var accounts = new FakeAccounts();
-    Supplier<ApiClient> ann = () -> new ApiClient(node, accounts.of("ann"), true);
+    Supplier<ApiClient> ann =
+        () -> new ApiClient(node, ApiClient.permissionsOf("ann", accounts), true);
     assertThat(ann.get().get("group", GROUP)).contains("group workers does not exist");
 
     accounts.allow("ann", AclOperation.DESCRIBE, ResourceType.GROUP, "workers");

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.dure.base.NodeId;
 import io.dure.console.FakeNode;
-import io.dure.console.http.Query;
-import io.dure.console.http.Response;
 import io.dure.console.records.LocalRecordReader.Entry;
 import io.dure.console.records.LocalRecordReader.Header;
 import io.dure.console.records.LocalRecordReader.Visible;
+import io.dure.http.Query;
+import io.dure.http.Response;
 import io.dure.metadata.MetadataRecord.PartitionCreated;
 import io.dure.metadata.MetadataRecord.TopicCreated;
 import java.nio.ByteBuffer;

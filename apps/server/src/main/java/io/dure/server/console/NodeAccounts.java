@@ -1,7 +1,7 @@
 package io.dure.server.console;
 
 import io.dure.broker.ApiHandlers;
-import io.dure.console.login.Accounts;
+import io.dure.http.login.Accounts;
 import io.dure.metadata.Access;
 import io.dure.net.login.Logins;
 import io.dure.net.login.UserPasswords;

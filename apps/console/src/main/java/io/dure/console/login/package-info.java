@@ -1,9 +1,0 @@
-/**
- * Authentication for the console of a secured cluster: password logins of cluster users, and
- * browser sessions. This package is independent of HTTP, and accesses the cluster only through
- * {@link io.dure.console.login.Accounts}.
- */
-@NullMarked
-package io.dure.console.login;
-
-import org.jspecify.annotations.NullMarked;
