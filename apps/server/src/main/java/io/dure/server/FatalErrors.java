@@ -1,6 +1,7 @@
 package io.dure.server;
 
 import io.dure.base.DiskException;
+import io.dure.config.ConfigException;
 import io.dure.config.Feature;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.FeatureMismatch;
@@ -20,7 +21,9 @@ final class FatalErrors implements FatalHandler {
     if (ignored) {
       return;
     }
-    if (cause instanceof DiskException) {
+    if (cause instanceof ConfigException) {
+      LogSetup.haltWith(reason);
+    } else if (cause instanceof DiskException) {
       log.error(
           "fatal error, stopping the broker: {}",
           reason); // a stack trace does not help with a disk failure

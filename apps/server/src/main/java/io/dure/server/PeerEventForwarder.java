@@ -2,7 +2,9 @@ package io.dure.server;
 
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
+import io.dure.config.Feature;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureMismatch;
 import io.dure.net.peer.PeerEvents;
 import io.dure.runtime.Node;
 import io.dure.runtime.host.PeerComparedClock;
@@ -28,6 +30,9 @@ final class PeerEventForwarder implements PeerEvents {
   private final JoinHandler onJoin;
 
   private final Set<NodeId> connected = ConcurrentHashMap.newKeySet();
+
+  /** The running peers that do not support this release's level of {@code dure.version}. */
+  private final Set<NodeId> earlierPeers = ConcurrentHashMap.newKeySet();
 
   /**
    * Incarnations of this broker that peers have seen but that are not recorded in its data
@@ -110,8 +115,18 @@ final class PeerEventForwarder implements PeerEvents {
     return connected;
   }
 
+  boolean hasEarlierPeer() {
+    return !earlierPeers.isEmpty();
+  }
+
   @Override
   public void onPeerHello(PeerHello peer) {
+    Feature release = Feature.DURE_VERSION;
+    if (FeatureMismatch.range(peer.features(), release.featureName()).has(release.max())) {
+      earlierPeers.remove(peer.node());
+    } else {
+      earlierPeers.add(peer.node());
+    }
     clock.onPeerTime(peer.node(), peer.wallMs());
     listener.onHello(peer);
   }
@@ -126,6 +141,7 @@ final class PeerEventForwarder implements PeerEvents {
   @Override
   public void onPeerExited(NodeId peer) {
     connected.remove(peer);
+    earlierPeers.remove(peer);
     clock.onPeerGone(peer);
     node.ifPresent(here -> here.peerGone(peer));
   }

@@ -166,6 +166,9 @@ final class RecoverMetadata {
         StrayDirectories.newestOf(disk, PartitionDirectories.METADATA)
             .filter(_ -> followed.isEmpty() && found.end() <= 0)
             .map(disk.directory().path()::resolve);
+    if (confirmed) {
+      meta.convert(disk);
+    }
     Optional<UUID> recoveredAs = Optional.empty();
     if (followed.isPresent()) {
       follow(disk, meta, found, followed.get());

@@ -354,6 +354,7 @@ final class Server {
 
   private void openNode(MetaProperties meta, List<NodeId> voters) {
     storeIdentity(meta.withVoters(voters));
+    identity.meta().convert(disk);
     var environment =
         new NodeEnvironment(
             new DescriptorPool(disk, connectionLimit.segmentDescriptors()),
@@ -416,11 +417,7 @@ final class Server {
         .register(
             ReadAuditFile.class, (it, done) -> audit.search(it.query(), identity.node(), done));
     security.registerWith(fresh.brokerHandlers(), certificates::reloadNow);
-    fresh.setStorageUpgradeGate(upgrade ->
-        post(() -> {
-          storeIdentity(identity.meta().upgraded());
-          upgrade.run();
-        }));
+    fresh.setEarlierPeerCheck(peerEvents::hasEarlierPeer);
     fresh.onImage(console::onImage);
     fresh.onImage(image -> post(() -> onImage(image)));
     peerEvents.start(fresh);

@@ -326,7 +326,6 @@ final class AdminExamples {
                   ConfigResource.ALL_BROKERS, "log.retention.ms", value),
               new MetadataRecord.ConfigChanged(
                   ConfigResource.group(GROUP), "consumer.session.timeout.ms", value)));
-      fixture.cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 2));
       RealController.attach(fixture.cluster);
       return request;
     };
@@ -335,7 +334,6 @@ final class AdminExamples {
   private static AdminRequest<?> purgeFromBackup(AuthorizationFixture fixture) {
     String ownUrl = POINT.url() + "/" + fixture.cluster.image().clusterIdText();
     SavedPoint.write(fixture.buckets.open(ownUrl), List.of());
-    fixture.cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 2));
     RealController.attach(fixture.cluster);
     return new BackupAdminRequest.PurgeFromBackup(
         SavedPoint.TOPIC, List.of(POINT.name()), Optional.empty(), false);
@@ -381,7 +379,6 @@ final class AdminExamples {
       Function<TopicId, AdminRequest<?>> request) {
     return fixture -> {
       fixture.cluster.write(
-          new MetadataRecord.FeatureLevelSet("dure.restore.version", 1),
           new MetadataRecord.TopicRetained(fixture.topic, fixture.cluster.wallMs()));
       return request.apply(fixture.topic);
     };
@@ -414,7 +411,6 @@ final class AdminExamples {
   }
 
   private static AdminRequest<?> remedy(AuthorizationFixture fixture) {
-    fixture.cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 1));
     describeQueue(fixture);
     fixture
         .cluster

@@ -9,7 +9,6 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.request.FakeAccess;
 import io.dure.metadata.Access;
-import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
@@ -39,7 +38,6 @@ class BackupAdminRequestsTest {
 
   BackupAdminRequestsTest() {
     write(POINT.url());
-    fixture.cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 1));
     RealController.attach(fixture.cluster);
   }
 
@@ -187,7 +185,6 @@ class BackupAdminRequestsTest {
 
   @Test
   void ambiguousOrMisspelledSelectionIsRejected() {
-    fixture.cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 2));
 
     assertRejected(dryRun(selecting(List.of("saved", "b")).as("copy")), "exactly one --topic");
     assertRejected(dryRun(selecting(List.of("saved"), "b")), "cannot be combined");
@@ -195,17 +192,6 @@ class BackupAdminRequestsTest {
     assertRejected(dryRun(selecting(List.of(), "saved")), "already has topics");
     assertRejected(
         dryRun(selecting(List.of(), AuthorizationFixture.TOPIC, "svaed")), "has no topic 'svaed'");
-  }
-
-  @Test
-  void unfinalizedClusterRestoresOnlyWhatThePreviousReleaseDoes() {
-    RestoreOptions one = RestoreOptions.of(List.of("saved"));
-
-    assertThat(((RestoreBackup.Response) call(dryRun(one))).options())
-        .contains(one.withoutGroups());
-    assertRejected(dryRun(selecting(List.of("saved", "b"))), "upgrade finalize");
-    assertRejected(dryRun(selecting(List.of(), AuthorizationFixture.TOPIC)), "upgrade finalize");
-    assertRejected(dryRun(RestoreOptions.CLUSTER.withoutGroups()), "upgrade finalize");
   }
 
   @Test

@@ -37,7 +37,6 @@ public final class ConsoleFixture {
   public ConsoleFixture(boolean isSecure) {
     broker = new AuthorizationFixture(isSecure);
     cluster = broker.cluster;
-    cluster.write(new MetadataRecord.FeatureLevelSet("dure.restore.version", 1));
 
     ApiHandlers handlers = broker.handlers;
     requests =

@@ -14,7 +14,6 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.request.ResourcePermission;
 import io.dure.console.records.LocalRecordReader;
-import io.dure.metadata.MetadataRecord;
 import io.dure.rpc.PeerRequest;
 import io.dure.rpc.ShareRequest;
 import io.dure.security.AclOperation;
@@ -280,9 +279,6 @@ class ConsoleRoutesTest {
       if (sample.route().equals("POST broker/undrain")) {
         assertThat(scene.console.send("root", "POST broker/drain?broker=3")).startsWith("200");
         scene.console.broker.audited.clear();
-      }
-      if (sample.route().equals("POST group/remedy")) {
-        scene.console.cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 1));
       }
       return scene;
     }

@@ -60,7 +60,6 @@ class RestorePermissionsTest {
       RestoreOptions options, List<MetadataRecord> metadata, ResourcePermission... further) {
     var fixture = new AuthorizationFixture();
     SavedPoint.write(fixture.buckets.open(SavedPoint.REF.url()), metadata);
-    fixture.cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 2));
     Set<ResourcePermission> all = new HashSet<>(List.of(further));
     all.addAll(
         List.of(

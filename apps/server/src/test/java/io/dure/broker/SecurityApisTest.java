@@ -2,19 +2,13 @@ package io.dure.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.Endpoint;
-import io.dure.base.Incarnation;
-import io.dure.base.NodeId;
 import io.dure.metadata.Access;
 import io.dure.metadata.CredentialsImage;
-import io.dure.metadata.MetadataRecord;
 import io.dure.security.ScramCredential;
 import io.dure.security.ScramMechanism;
 import io.dure.wire.WireError;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
-import java.util.UUID;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.OpData;
 import org.apache.kafka.common.message.AlterClientQuotasResponseData;
@@ -186,24 +180,6 @@ class SecurityApisTest {
     assertThat(results.get(2).errorMessage()).isEqualTo("Unknown entryFilter.");
     assertThat(results.get(3).matchingAcls()).hasSize(1);
     assertThat(names(ANY, null)).containsExactly("other");
-  }
-
-  /** If the old broker were the controller, it would not respond at all. */
-  @Test
-  void createAclsFailsImmediatelyIfBrokerRunsOlderRelease() {
-    fixture.cluster.write(
-        new MetadataRecord.BrokerRegistered(
-            new NodeId(9),
-            new UUID(9, 9),
-            new Incarnation(900),
-            new Endpoint("old", 9092),
-            Optional.empty()));
-
-    List<AclCreationResult> results = create(acl("a", LITERAL, "User:ann"));
-
-    assertThat(results.getFirst().errorCode()).isEqualTo(WireError.UNSUPPORTED_VERSION.code());
-    assertThat(results.getFirst().errorMessage()).contains("Broker 9 at old:9092");
-    assertThat(fixture.cluster.sentToController).isEmpty();
   }
 
   private AlterUserScramCredentialsResponseData alter(

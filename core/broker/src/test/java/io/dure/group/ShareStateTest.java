@@ -328,7 +328,7 @@ class ShareStateTest {
     assertThat(write(1, 2)).isEqualTo(FENCED);
     Stored stored = open(2);
     assertThat(stored.summary())
-        .contains(new ShareSummary(42, 42, 0, 0, 0, Optional.empty(), 3, 4));
+        .contains(new ShareSummary(42, 42, 0, 0, 0, Optional.empty(), 3, 4).withDead(0, 42, 0));
     assertThat(stored.pages()).isEmpty();
 
     shard.call(new ShareCommand.AlterOffsets(GROUP, Map.of(partition, -1L)));

@@ -32,7 +32,6 @@ public final class BackupKeys {
   public static final Setting<Long> RETENTION_MS =
       KEYS.broker("backup.retention.ms", int64(1_000, Long.MAX_VALUE / 2).in("ms"), 604_800_000)
           .with(EXACT, CLUSTER_WIDE)
-          .requires(Feature.DURE_VERSION, 2)
           .text(
               "The time after which a restore point is deleted, unless it is the newest. Without a"
                   + " cluster-wide value, the longest startup value among the nodes applies.");
@@ -90,7 +89,6 @@ public final class BackupKeys {
               "remote.log.manager.copy.max.bytes.per.second",
               int64(1, Long.MAX_VALUE),
               Long.MAX_VALUE)
-          .requires(Feature.DURE_VERSION, 1)
           .text("The rate at which each broker uploads tiered topics.");
 
   public static final Setting<Long> FETCH_RATE =
@@ -98,7 +96,6 @@ public final class BackupKeys {
               "remote.log.manager.fetch.max.bytes.per.second",
               int64(1, Long.MAX_VALUE),
               Long.MAX_VALUE)
-          .requires(Feature.DURE_VERSION, 1)
           .text("The rate at which each broker reads tiered records for consumers.");
 
   public static final Setting<Integer> CHUNK_BYTES =

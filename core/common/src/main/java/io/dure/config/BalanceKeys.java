@@ -29,17 +29,12 @@ public final class BalanceKeys {
   public static final Setting<Integer> DISK_LIMIT =
       KEYS.broker("balance.disk.limit.percent", int32(10, 100), 80)
           .with(RUNTIME_ONLY, CLUSTER_WIDE)
-          .requires(Feature.DURE_VERSION, 3)
           .text(
               "The disk usage up to which balancing adds replicas to a broker. Repairs may also use a quarter of the rest, and a broker sheds replicas beyond two fifths of it.");
   public static final Setting<Boolean> BALANCE_PLACED =
       KEYS.broker("balance.move.manually.placed", BOOLEAN, "false")
           .with(RUNTIME_ONLY, CLUSTER_WIDE)
           .text("Allows moving manually assigned replicas.");
-  public static final Setting<Boolean> BALANCE_PLACED_LEGACY =
-      KEYS.broker("balance.placed.by.hand", BOOLEAN, "false")
-          .with(RUNTIME_ONLY, CLUSTER_WIDE)
-          .text("A legacy alias of " + BALANCE_PLACED.key() + ".");
   public static final Setting<List<String>> DRAINED =
       KEYS.broker("brokers.drained", LIST)
           .with(RUNTIME_ONLY, CLUSTER_WIDE)
@@ -55,7 +50,6 @@ public final class BalanceKeys {
   public static final Setting<List<String>> LEADER_RACKS =
       KEYS.broker("leader.racks", LIST)
           .with(RUNTIME_ONLY, CLUSTER_WIDE)
-          .requires(Feature.DURE_VERSION, 1)
           .text(
               "The racks for leaders, most preferred first. A partition is led in the"
                   + " first that has an in-sync replica, or else in any other.");

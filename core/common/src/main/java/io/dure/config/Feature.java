@@ -28,51 +28,30 @@ public enum Feature {
   GROUP_VERSION("group.version", 0, 1),
   /** Not needed: leader eligibility follows from majority commits. */
   ELIGIBLE_LEADER_REPLICAS_VERSION("eligible.leader.replicas.version", 0, 0),
-  /**
-   * 1: share groups (KIP-932). 2: also dead letters (KIP-1191). An upgraded cluster stays at 0
-   * until an operator raises it. It can be lowered, because earlier releases skip the records of
-   * share groups.
-   */
+  /** 1: share groups (KIP-932). 2: also dead letters (KIP-1191). */
   SHARE_VERSION("share.version", 0, 2),
-  /** 1: streams groups (KIP-1071). It is raised and lowered like {@link #SHARE_VERSION}. */
+  /** 1: streams groups (KIP-1071). */
   STREAMS_VERSION("streams.version", 0, 1),
-  /**
-   * Specific to Dure. 1: the metadata log may contain ACLs, credentials and quotas. The level is
-   * raised automatically with the first of them, so that a cluster that uses none remains readable
-   * by earlier releases. 2: also ACLs for networks and records of join tokens ({@code
-   * FeatureLevel}).
-   */
-  SECURITY_VERSION("dure.security.version", 0, 2),
-  /**
-   * Specific to Dure. 1: replicas may acknowledge records before they are flushed ({@code
-   * FeatureLevel}). The level is raised automatically when this is first configured.
-   */
-  DURABILITY_VERSION("dure.durability.version", 0, 1),
-  /**
-   * Specific to Dure. 1: brokers write version 2 of the storage formats, which earlier releases
-   * cannot read. New clusters start at this level; an upgraded cluster stays at 0 until an operator
-   * raises it.
-   */
-  STORAGE_VERSION("dure.storage.version", 0, 1),
-  /**
-   * Specific to Dure. 1: deleted topics can be restored, and topics can be protected against
-   * deletion. New clusters start at this level; an upgraded cluster stays at 0 until an operator
-   * raises it.
-   */
-  RESTORE_VERSION("dure.restore.version", 0, 1),
 
-  /**
-   * Specific to Dure. 1: the metadata log may contain mirrors. The level is raised automatically
-   * with the first mirror.
-   */
+  // Retired features of Dure. The controller keeps them at their highest levels.
+  SECURITY_VERSION("dure.security.version", 0, 2),
+  DURABILITY_VERSION("dure.durability.version", 0, 1),
+  STORAGE_VERSION("dure.storage.version", 0, 1),
+  RESTORE_VERSION("dure.restore.version", 0, 1),
   MIRROR_VERSION("dure.mirror.version", 0, 1),
 
   /**
    * Specific to Dure: one level for each release that stores something that its predecessor cannot
-   * read. 1: release 0.2.0. 2: release 0.3.0. 3: release 0.4.0. 4: release 0.5.0. New clusters
-   * start at the highest level; an operator raises it to finalize an upgrade.
+   * read. 3: release 0.4.0. 4: release 0.5.0. New clusters start at the highest level; an operator
+   * raises it to finalize an upgrade.
+   *
+   * <p>The range includes the {@linkplain #LOWEST_DURE_VERSION retired} levels, because brokers
+   * compare it with their own metadata, which has such a level until they have replayed their log.
    */
   DURE_VERSION("dure.version", 0, 4);
+
+  /** The level of {@link #DURE_VERSION} below which a broker does not serve. */
+  public static final int LOWEST_DURE_VERSION = 3;
 
   private static final List<FeatureRange> SUPPORTED =
       Arrays.stream(values()).map(Feature::range).toList();
@@ -106,28 +85,17 @@ public enum Feature {
     return range.max();
   }
 
-  /** Returns the initial level of a new cluster. */
-  public int initial() {
-    return isRaisedOnFirstUse() ? 0 : max();
-  }
-
-  /**
-   * Returns whether the controller raises the level when a record requires it. Otherwise only an
-   * operator does.
-   */
-  public boolean isRaisedOnFirstUse() {
-    return this == SECURITY_VERSION || this == DURABILITY_VERSION || this == MIRROR_VERSION;
-  }
-
-  /**
-   * Returns whether the level may be lowered. It may not if data that was written under it remains
-   * on disk, and earlier releases cannot read it.
-   */
-  public boolean isDowngradable() {
+  /** Returns whether every cluster has the highest level, so that no code asks for it. */
+  public boolean isRetired() {
     return switch (this) {
-      case SECURITY_VERSION, STORAGE_VERSION, RESTORE_VERSION, MIRROR_VERSION, DURE_VERSION ->
-          false;
-      default -> true;
+      case SECURITY_VERSION, DURABILITY_VERSION, STORAGE_VERSION, RESTORE_VERSION, MIRROR_VERSION ->
+          true;
+      default -> false;
     };
+  }
+
+  /** Returns whether the level may be lowered, as those of Kafka's features may. */
+  public boolean isDowngradable() {
+    return this != DURE_VERSION && !isRetired();
   }
 }

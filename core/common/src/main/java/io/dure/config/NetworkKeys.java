@@ -59,7 +59,6 @@ public final class NetworkKeys {
                   + " the open file limit (ulimit -n).");
   public static final Setting<Integer> MAX_CONNECTIONS_PER_IP =
       KEYS.broker("max.connections.per.ip", int32(0), Integer.MAX_VALUE)
-          .requires(Feature.DURE_VERSION, 1)
           .text(
               "The maximum number of connections from one address, except for brokers. Can"
                   + " be 0 only with overrides.");
@@ -68,7 +67,6 @@ public final class NetworkKeys {
               "max.connections.per.ip.overrides",
               new ValueType<>(
                   ValueType.Code.STRING, "a list of HOST:COUNT", NetworkKeys::hostLimits))
-          .requires(Feature.DURE_VERSION, 1)
           .text(
               "Limits for individual addresses or host names, such as"
                   + " gateway:1000,127.0.0.1:200. Names are resolved at startup and when a limit"
@@ -76,7 +74,6 @@ public final class NetworkKeys {
   public static final Setting<Integer> CONNECTION_RATE =
       KEYS.broker("max.connection.creation.rate", int32(0), Integer.MAX_VALUE)
           .with(Setting.Trait.PER_LISTENER)
-          .requires(Feature.DURE_VERSION, 1)
           .text(
               "The maximum number of new connections per second; further ones are delayed,"
                   + " except for brokers. The prefix listener.name.NAME. adds a limit for one"

@@ -122,7 +122,6 @@ public final class ShareGroupKeys {
   public static final Setting<String> DEAD_LETTER_AUTHOR =
       KEYS.group("errors.deadletterqueue.author", string("PRINCIPAL at ADDRESS"), "")
           .with(INTERNAL)
-          .requires(Feature.DURE_VERSION, 1)
           .text("The client with whose permissions and quotas dead letters are written.");
 
   private static final List<Limited> LIMITED =
@@ -182,12 +181,6 @@ public final class ShareGroupKeys {
     } catch (DateTimeParseException _) {
       return Optional.empty();
     }
-  }
-
-  /** Returns the first override that brokers with these startup settings would clamp. */
-  public static Optional<Limited> findClamped(
-      Map<String, String> own, Map<String, String> startup) {
-    return LIMITED.stream().filter(it -> it.rejection(own, startup).isPresent()).findFirst();
   }
 
   /** Returns the brokers' range for a lock below its type's minimum, which is usually lower. */

@@ -5,9 +5,7 @@ import static io.dure.config.ValueType.BOOLEAN;
 import static io.dure.config.ValueType.int32;
 import static io.dure.config.ValueType.string;
 
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The settings of a broker for share groups. The ranges and defaults are those of Apache Kafka 4.4,
@@ -96,22 +94,5 @@ public final class ShareKeys {
   private static Setting<Integer> max(String name, ValueType<Integer> type, int defaultValue) {
     return KEYS.node(PREFIX + "max." + name, type, defaultValue)
         .text("The maximum for a group's share." + name + ".");
-  }
-
-  /**
-   * Returns the startup settings as the release before {@code dure.version} 1 applies them. It has
-   * Kafka's ranges, and replaces a maximum outside of them by Kafka's default.
-   */
-  public static Map<String, String> inPreviousRelease(Map<String, String> startup) {
-    Map<String, String> previous = new HashMap<>(startup);
-    restrict(previous, LOCK_DURATION_MS, 3_600_000, 60_000);
-    restrict(previous, DELIVERY_LIMIT, 25, 10);
-    return previous;
-  }
-
-  private static void restrict(Map<String, String> values, Bounded key, int largest, int fallback) {
-    if (key.max().get(values) > largest) {
-      values.put(key.max().key(), String.valueOf(Math.max(fallback, key.standard().get(values))));
-    }
   }
 }

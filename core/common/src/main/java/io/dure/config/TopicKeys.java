@@ -40,7 +40,6 @@ public final class TopicKeys {
   public static final Setting<Boolean> BACKUP =
       KEYS.topic("backup.enable", BOOLEAN, "true")
           .with(CLUSTER_WIDE)
-          .requires(Feature.DURE_VERSION, 1)
           .text("Includes the topic in the backup, if the brokers have a backup.url.");
 
   public static final Setting<List<String>> CLEANUP_POLICY =
@@ -83,14 +82,12 @@ public final class TopicKeys {
   public static final Setting<Boolean> DELETION_PROTECTION =
       KEYS.topic("deletion.protection", BOOLEAN, "false")
           .withoutSynonym()
-          .requires(Feature.RESTORE_VERSION, 1)
           .text(
               "Rejects requests to delete the topic. It does not prevent truncation, retention or compaction.");
   public static final Setting<String> DURABILITY =
       KEYS.topic("durability", oneOf(FLUSHED, REPLICATED), FLUSHED)
           .synonym("durability")
           .with(CLUSTER_WIDE)
-          .requires(Feature.DURABILITY_VERSION, 1, REPLICATED::equals)
           .text(
               "Controls whether a replica acknowledges records on disk (flushed) or, as in"
                   + " Apache Kafka, in memory (replicated).");
@@ -199,12 +196,10 @@ public final class TopicKeys {
       KEYS.topic("restore.window.ms", int64(0, Long.MAX_VALUE / 2).in("ms"), 86_400_000)
           .synonym("restore.window.ms")
           .with(CLUSTER_WIDE)
-          .requires(Feature.RESTORE_VERSION, 1)
           .text("The time during which a deleted topic can be restored. 0 erases it immediately.");
   public static final Setting<Long> RETENTION_BYTES =
       KEYS.topic("retention.bytes", int64(Long.MIN_VALUE), -1)
           .with(MIRRORED)
-          .requires(Feature.DURE_VERSION, 3, bytes -> bytes < -1)
           .text("The partition size above which old records are deleted. Negative for no limit.");
   public static final Setting<Long> RETENTION_MS =
       KEYS.topic("retention.ms", int64(-1), 604_800_000)
@@ -244,7 +239,6 @@ public final class TopicKeys {
       KEYS.topic("share.retention.bytes", int64(0), 1L << 30)
           .withoutSynonym()
           .with(MIRRORED_IF_SET)
-          .requires(Feature.DURE_VERSION, 1)
           .text(
               "The partition size up to which retention spares records that a share group"
                   + " has not completed. The default applies only while retention.ms, retention.bytes and"

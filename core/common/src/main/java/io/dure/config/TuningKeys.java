@@ -42,7 +42,6 @@ public final class TuningKeys {
   private static <T> void declare(String key, ValueType<T> type, Object defaultValue) {
     KEYS.broker(key, type, defaultValue)
         .with(RUNTIME_ONLY, DESCRIBED_IF_SET)
-        .requires(Feature.DURE_VERSION, 3)
         .withoutEffect("Dure does not have this component of Kafka");
   }
 

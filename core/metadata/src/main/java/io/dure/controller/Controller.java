@@ -48,6 +48,7 @@ import io.dure.controller.topic.TopicDeletions;
 import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.Migration;
 import io.dure.metadata.TopicImage;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
@@ -196,6 +197,7 @@ public final class Controller {
     State.Active active = State.Active.over(context);
     state = active;
     context.append(bootstrapRecords(context.image(), loading.activated));
+    context.append(Migration.records(context.image()));
     active.partitionElections.takeOver();
     for (ControllerEvent event : loading.held) {
       step(active, event);
@@ -219,8 +221,7 @@ public final class Controller {
     }
     if (image.features().isEmpty()) {
       for (Feature feature : Feature.values()) {
-        int level =
-            feature == Feature.DURE_VERSION ? settings.initialDureVersion() : feature.initial();
+        int level = feature == Feature.DURE_VERSION ? settings.initialDureVersion() : feature.max();
         if (level > 0) {
           records.add(new MetadataRecord.FeatureLevelSet(feature.featureName(), level));
         }

@@ -13,8 +13,8 @@ import java.util.List;
  * @param removedTopics removed topics, in their previous state
  * @param changedPartitions new and changed partitions, in their current state
  * @param removedPartitions the partitions of the removed topics, in their previous state
- * @param brokerConfigsChanged whether a broker setting or a feature level changed that may affect
- *     the effective settings of any topic
+ * @param brokerConfigsChanged whether a broker setting changed that may affect the effective
+ *     settings of any topic
  */
 public record ClusterDelta(
     List<BrokerImage> changedBrokers,

@@ -357,9 +357,7 @@ public final class ClusterImage {
         removedTopics,
         changedPartitions,
         removedPartitions,
-        configs.brokersDiffer(before.configs)
-            || level(Feature.DURABILITY_VERSION) != before.level(Feature.DURABILITY_VERSION)
-            || level(Feature.STORAGE_VERSION) != before.level(Feature.STORAGE_VERSION));
+        configs.brokersDiffer(before.configs));
   }
 
   /** Treats a topic that a view hides as absent from that view. */
@@ -463,7 +461,7 @@ public final class ClusterImage {
     }
     configs.addRecords(records);
     security.addRecords(records);
-    allTopics().forEach(topic -> topic.addRecords(records, this));
+    allTopics().forEach(topic -> topic.addRecords(records));
     mirrors.addRecords(records, topics);
     backup.addRecords(records);
     return records;

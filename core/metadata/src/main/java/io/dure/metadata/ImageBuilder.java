@@ -219,7 +219,8 @@ final class ImageBuilder {
   private void create(MetadataRecord.TopicCreated r) {
     Check.that(topics.byId().get(r.topic()).isEmpty(), "topic ID %s already exists", r.topic());
     int level = features.getOrDefault(Feature.DURE_VERSION.featureName(), 0);
-    boolean requiresBothReplicas = FeatureLevel.RELEASE_0_4.exceeds(Feature.DURE_VERSION, level);
+    // Before level 3, no replica continued alone.
+    boolean requiresBothReplicas = level < 3;
     addLive(
         new TopicImage(
             r.topic(),

@@ -12,9 +12,7 @@ import io.dure.metadata.backup.BackupImage;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.backup.RestoreImage;
 import io.dure.metadata.backup.RestoredTopic;
-import io.dure.model.CopyStop;
 import io.dure.security.Acl;
-import io.dure.security.IpNetwork;
 import io.dure.security.ScramCredential;
 import io.dure.security.ScramMechanism;
 import java.util.List;
@@ -50,45 +48,24 @@ public sealed interface MetadataRecord {
           LeaderLost _,
           InSyncChanged _,
           FeatureLevelSet _,
-          ProducerIdsAllocated _ ->
+          ProducerIdsAllocated _,
+          LeaderAppointed _,
+          BothReplicasRequired _,
+          AclCreated _,
+          AclDeleted _,
+          ScramCredentialChanged _,
+          QuotaChanged _,
+          JoinTokenChanged _,
+          JoinTokenRemoved _,
+          TopicRetained _,
+          TopicRestored _,
+          StorageNameSet _,
+          OfMirror _,
+          OfBackup _ ->
           FeatureLevel.BASE;
-      case LeaderAppointed r -> r.isAlone() ? FeatureLevel.RELEASE_0_4 : FeatureLevel.BASE;
-      case BothReplicasRequired _ -> FeatureLevel.RELEASE_0_4;
       case TopicConfigured r -> FeatureLevel.ofSetting(r.key(), r.value());
       case ConfigChanged r -> FeatureLevel.ofSetting(r.key(), r.value());
-      case AclCreated r ->
-          IpNetwork.isCidr(r.acl().host()) ? FeatureLevel.EXTENDED_SECURITY : FeatureLevel.SECURITY;
-      case AclDeleted _, ScramCredentialChanged _, QuotaChanged _ -> FeatureLevel.SECURITY;
-      case JoinTokenChanged _, JoinTokenRemoved _ -> FeatureLevel.EXTENDED_SECURITY;
       case RetentionPaused _ -> FeatureLevel.RELEASE_0_5;
-      case TopicRetained _, TopicRestored _, StorageNameSet _ -> FeatureLevel.TOPIC_RESTORE;
-      case MirrorChanged r
-          when r.mirror().options().wideAcls() || r.mirror().options().stopOnDeleted() ->
-          FeatureLevel.RELEASE_0_2;
-      case MirroredPartitionChanged r when r.state().skipped().isPresent() ->
-          FeatureLevel.RELEASE_0_2;
-      case MirrorChanged r
-          when !r.mirror().remaining().isEmpty()
-              || r.mirror().activeSwitch().filter(it -> !it.accepted().isEmpty()).isPresent() ->
-          FeatureLevel.RELEASE_0_2;
-      case MirroredPartitionChanged r
-          when r.state()
-              .stop()
-              .filter(it -> it.cause() == CopyStop.Cause.RECORDS_DIFFER)
-              .isPresent() ->
-          FeatureLevel.RELEASE_0_2;
-      case OfMirror _ -> FeatureLevel.MIRRORS;
-      case RemoteRangeChanged r when r.range().hasSizeOrIndex() -> FeatureLevel.RELEASE_0_4;
-      case RemoteRangeChanged r when r.range().hasGapOrRestoredSpan() -> FeatureLevel.RELEASE_0_3;
-      case RestoreChanged r
-          when r.restore().options().needsTags() || !r.restore().gaps().isEmpty() ->
-          FeatureLevel.RELEASE_0_3;
-      case BackupClaimed r
-          when r.claim().history().flatMap(BackupClaim.History::points).isPresent() ->
-          FeatureLevel.RELEASE_0_4;
-      case BackupClaimed r when r.claim().history().isPresent() -> FeatureLevel.RELEASE_0_3;
-      case TopicRestoredFromBackup r when !r.topic().ends().isEmpty() -> FeatureLevel.RELEASE_0_3;
-      case OfBackup _ -> FeatureLevel.RELEASE_0_2;
     };
   }
 

@@ -97,8 +97,8 @@ public record TopicImage(
     return TopicKeys.REMOTE_STORAGE_ENABLE.get(configs);
   }
 
-  /** Appends the records that create this topic at the feature levels of an image. */
-  void addRecords(List<MetadataRecord> records, ClusterImage image) {
+  /** Appends the records that create this topic. */
+  void addRecords(List<MetadataRecord> records) {
     records.add(new MetadataRecord.TopicCreated(id, name, internal));
     if (!storageName.equals(name)) {
       records.add(new MetadataRecord.StorageNameSet(id, storageName));
@@ -106,7 +106,7 @@ public record TopicImage(
     if (usesDefaultReplicationFactor) {
       records.add(new MetadataRecord.DefaultReplicationFactorSet(id, true));
     }
-    if (requiresBothReplicas && FeatureLevel.RELEASE_0_4.isReached(image)) {
+    if (requiresBothReplicas) {
       records.add(new MetadataRecord.BothReplicasRequired(id, true));
     }
     new TreeMap<>(configs)

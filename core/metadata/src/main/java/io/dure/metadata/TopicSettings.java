@@ -45,7 +45,6 @@ public final class TopicSettings {
   private final Map<String, String> broker;
   private final Map<String, String> allBrokers;
   private final Map<String, String> staticDefaults;
-  private final boolean supportsReplicatedDurability;
   private final boolean requiresBothReplicas;
 
   private TopicSettings(
@@ -53,10 +52,8 @@ public final class TopicSettings {
       Map<String, String> broker,
       Map<String, String> allBrokers,
       Map<String, String> staticDefaults,
-      boolean supportsReplicatedDurability,
       boolean requiresBothReplicas) {
     this.requiresBothReplicas = requiresBothReplicas;
-    this.supportsReplicatedDurability = supportsReplicatedDurability;
     this.overrides = overrides;
     this.broker = broker;
     this.allBrokers = allBrokers;
@@ -70,7 +67,7 @@ public final class TopicSettings {
 
   /** Returns these topic overrides and Kafka's defaults, without any broker settings. */
   public static TopicSettings of(Map<String, String> overrides) {
-    return new TopicSettings(Map.copyOf(overrides), Map.of(), Map.of(), Map.of(), false, true);
+    return new TopicSettings(Map.copyOf(overrides), Map.of(), Map.of(), Map.of(), true);
   }
 
   /**
@@ -114,7 +111,6 @@ public final class TopicSettings {
         configs.ofBroker(self),
         configs.ofAllBrokers(),
         Map.copyOf(staticDefaults),
-        FeatureLevel.REPLICATED_DURABILITY.isReached(image),
         requiresBothReplicas);
   }
 
@@ -204,13 +200,11 @@ public final class TopicSettings {
   }
 
   /**
-   * Returns whether replicas acknowledge records before they flush them; false while the cluster
-   * has brokers that do not support this. The broker default does not apply to internal topics,
-   * because coordinators rely on their contents.
+   * Returns whether replicas acknowledge records before they flush them. The broker default does
+   * not apply to internal topics, because coordinators rely on their contents.
    */
   public boolean acknowledgesUnflushed(boolean internal) {
-    return supportsReplicatedDurability
-        && get(TopicKeys.DURABILITY).equals(TopicKeys.REPLICATED)
+    return get(TopicKeys.DURABILITY).equals(TopicKeys.REPLICATED)
         && (!internal || isOverridden(TopicKeys.DURABILITY));
   }
 

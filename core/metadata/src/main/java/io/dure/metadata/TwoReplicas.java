@@ -19,9 +19,6 @@ public final class TwoReplicas {
    * restart does not stop their writes.
    */
   static boolean requiresBoth(Map<String, String> overrides, boolean isMarked, ClusterImage image) {
-    if (!FeatureLevel.RELEASE_0_4.isReached(image)) {
-      return true;
-    }
     return !TopicKeys.MIN_INSYNC_REPLICAS.in(overrides).equals(Optional.of(1))
         && (isMarked || FeatureLevel.RELEASE_0_5.isReached(image));
   }

@@ -4,13 +4,14 @@ import io.dure.base.DataDirectoryHistory;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.config.Feature;
+import io.dure.config.ConfigException;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.ControllerSettings;
 import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.FeatureLevel;
+import io.dure.metadata.Migration;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.quorum.QuorumSettings;
@@ -18,6 +19,7 @@ import io.dure.replication.ReplicaSettings;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.metadata.ControllerCheck;
+import io.dure.runtime.metadata.ControllerHost;
 import io.dure.runtime.metadata.MetadataCatchUp;
 import io.dure.runtime.metadata.MetadataHost;
 import io.dure.runtime.metadata.MetadataMemory;
@@ -46,6 +48,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -80,7 +83,6 @@ public final class Node {
   private final PeerGate gate;
   private final PeerEventRouter peerEvents;
   private final ImagePublisher images;
-  private volatile Executor storageUpgradeGate = Runnable::run;
   private volatile boolean closed;
 
   /**
@@ -296,8 +298,11 @@ public final class Node {
   // ---- metadata ----
 
   private void onPublished(ClusterImage image) {
-    if (image.level(Feature.STORAGE_VERSION) >= 1 && !states.isUpgradeRequested()) {
-      storageUpgradeGate.execute(states::upgrade);
+    if (hasCaughtUp() && Migration.isRequired(image)) {
+      // Only a controller of an earlier release registers a broker at such a level.
+      String reason = Migration.rejection(image);
+      environment.fatal().stop(reason, new ConfigException(reason));
+      return;
     }
     if (FeatureLevel.RELEASE_0_5.isReached(image)) {
       states.markShutdownByFileId();
@@ -305,12 +310,9 @@ public final class Node {
     images.publish(image);
   }
 
-  /**
-   * Sets the executor that converts the data directory to storage version 2. It must first make
-   * earlier releases reject the directory. A task that it drops is resubmitted with the next image.
-   */
-  public void setStorageUpgradeGate(Executor gate) {
-    storageUpgradeGate = gate;
+  /** See {@link ControllerHost#setEarlierPeerCheck}. Must be called before {@link #start}. */
+  public void setEarlierPeerCheck(BooleanSupplier hasEarlierPeer) {
+    metadata.controller().setEarlierPeerCheck(hasEarlierPeer);
   }
 
   /** Sets the receiver of the changes that this node makes on its own as the controller. */
@@ -386,8 +388,7 @@ public final class Node {
 
   /**
    * Waits until the image contains everything committed before this call, for a decision that
-   * cannot be corrected later. {@code done} receives false after a timeout. Requires {@code
-   * dure.version} 3.
+   * cannot be corrected later. {@code done} receives false after a timeout.
    */
   public void awaitLatestMetadata(Executor caller, Consumer<Boolean> done) {
     metadataLoop().run(() -> catchUp.await(caller, done));

@@ -15,15 +15,14 @@ import java.util.List;
  *       recorded in neither place, and recovery can treat such a batch as corrupt.
  *   <li>Entries for truncated or lost batches are removed durably before their offsets are reused.
  *       Otherwise the new batches would appear corrupt after a power loss.
- *   <li>The file is created at storage version 1. Once it exists, it is maintained regardless of
- *       the settings, because a log may be opened before the version is known.
+ *   <li>A missing file is created only by an append. Until then, the epochs in the log have no
+ *       checksum, and must not appear to have one.
  * </ul>
  */
 final class EpochRecorder {
   private enum State {
     /** The log was opened or truncated, and the file has not been compared with it since. */
     UNKNOWN,
-    ABSENT,
     CURRENT
   }
 
@@ -45,7 +44,9 @@ final class EpochRecorder {
    */
   void onOpened(long recoveryPointEnd) {
     EpochHistory history = logState.history();
-    if (!history.entries().isEmpty() && history.entries().getLast().start() >= recoveryPointEnd) {
+    if (!history.entries().isEmpty()
+        && history.entries().getLast().start() >= recoveryPointEnd
+        && logState.epochFile().exists()) {
       reconcile(history, history.lastEpoch());
     }
   }
@@ -67,7 +68,6 @@ final class EpochRecorder {
     EpochHistory history = logState.history();
     switch (state) {
       case UNKNOWN -> reconcile(extended, extended.epochAt(history.end()));
-      case ABSENT -> createIfEnabled(extended);
       case CURRENT -> {
         if (extended.lastEpoch() != history.lastEpoch()) {
           write(extended);
@@ -75,7 +75,7 @@ final class EpochRecorder {
       }
     }
     int epoch = extended.lastEpoch();
-    if (state == State.CURRENT && epoch != history.lastEpoch() && epoch > adoptedEpoch) {
+    if (epoch != history.lastEpoch() && epoch > adoptedEpoch) {
       logState.epochFile().flush();
     }
   }
@@ -90,24 +90,14 @@ final class EpochRecorder {
             .map(List::getLast)
             .filter(last -> last.start() > logState.history().end() || last.epoch() > nextEpoch)
             .isPresent();
-    if (!file.exists()) {
-      state = State.ABSENT;
-      createIfEnabled(history);
-      return;
-    }
+    boolean isNew = !file.exists();
     write(history);
-    if (obsolete) {
+    if (isNew) {
+      points.markDirectoryDirty();
+    } else if (obsolete) {
       file.flush();
     }
     state = State.CURRENT;
-  }
-
-  private void createIfEnabled(EpochHistory history) {
-    if (logState.settings().recordsEpochs()) {
-      write(history);
-      points.markDirectoryDirty();
-      state = State.CURRENT;
-    }
   }
 
   private void write(EpochHistory history) {

@@ -387,7 +387,7 @@ final class RecoveryPointManager {
    * recovery point that lists the new segment.
    */
   void recordCompactionSync(Segment into, long end) {
-    last = last.compacted(extents(List.of(into)).getFirst(), end, logState.cleanedEnd());
+    last = last.compacted(into.extent(), end, logState.cleanedEnd());
     writeSync();
   }
 
@@ -475,18 +475,7 @@ final class RecoveryPointManager {
    * segments since the flush started.
    */
   private List<RecoveryPoint.Extent> closedBefore(long base) {
-    return extents(logState.segments.stream().filter(s -> s.base() < base).toList());
-  }
-
-  /**
-   * A log keeps the newer format, because it may be opened before the cluster's version is known.
-   */
-  private List<RecoveryPoint.Extent> extents(List<Segment> segments) {
-    boolean hasTimestamps = logState.settings().recordsTimestamps() || last.hasClosedTimestamps();
-    return segments.stream()
-        .map(Segment::extent)
-        .map(it -> hasTimestamps ? it : it.withLargest(Optional.empty()))
-        .toList();
+    return logState.segments.stream().filter(s -> s.base() < base).map(Segment::extent).toList();
   }
 
   private Optional<byte[]> encodedProducers() {
@@ -519,7 +508,7 @@ final class RecoveryPointManager {
         logState.history(),
         logState.visibleStart(),
         logState.cleanedEnd(),
-        extents(upTo),
+        upTo.stream().map(Segment::extent).toList(),
         active.indexes().offsetEntries(),
         active.indexes().timeEntries(),
         active.summary().firstMs(),

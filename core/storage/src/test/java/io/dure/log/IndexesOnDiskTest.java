@@ -19,7 +19,6 @@ import io.dure.memory.MemoryBudget;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,7 +32,6 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Compares reads with a model while the log changes during their loads, its index files are
@@ -206,8 +204,6 @@ class IndexesOnDiskTest {
   @MethodSource("seeds")
   void readsMatchTheModel(long seed) {
     rng = new SimRng(seed);
-    settings = settings.withFormats(true, seed % 2 == 0);
-    log.settings(settings);
     for (int round = 0; round < 12; round++) {
       append(1 + below(2_000));
       long size = model.size() - log.startOffset();
@@ -243,13 +239,11 @@ class IndexesOnDiskTest {
     assertThat(loads).as("two openings, and at most two pages each").isBetween(4, 6);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void largestTimestampsAreStoredOnlyAfterTheUpgrade(boolean isFinalized) {
+  @Test
+  void largestTimestampsAreStored() {
     append(12_000);
     log.close();
     log = open();
-    log.settings(settings.withFormats(true, isFinalized));
     assertThat(log.lookup(12_000).firstAtOrAfter(Long.MAX_VALUE)).isEmpty();
     log.close();
 
@@ -257,12 +251,6 @@ class IndexesOnDiskTest {
     assertThat(deferred(Integer.MAX_VALUE, () -> log.lookup(12_000).firstAtOrAfter(Long.MAX_VALUE)))
         .isEmpty();
 
-    assertThat(loads == 0).isEqualTo(isFinalized);
-    assertThat(
-            disk.files().stream()
-                .anyMatch(it ->
-                    new String(disk.contents(it), StandardCharsets.US_ASCII)
-                        .contains("closed-timestamps")))
-        .isEqualTo(isFinalized);
+    assertThat(loads).isZero();
   }
 }

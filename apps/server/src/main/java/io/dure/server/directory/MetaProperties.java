@@ -5,6 +5,7 @@ import io.dure.base.DiskFile;
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
 import io.dure.config.ConfigException;
+import io.dure.runtime.storage.AppendFile;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
@@ -26,8 +27,6 @@ import java.util.stream.IntStream;
  * @param members the addresses of the other brokers, for the next startup
  * @param memberIds the IDs of {@code members}, in the same order; empty if they are unknown, as
  *     after an earlier release has written the file
- * @param version the format version of the data directory: 2 once it may contain files of storage
- *     version 2, so that earlier releases reject it
  * @param controllerOnly whether the node has run with {@code process.roles=controller} since the
  *     directory was created. Earlier releases ignore this key and place replicas on such a node.
  */
@@ -37,7 +36,6 @@ public record MetaProperties(
     List<NodeId> voters,
     List<String> members,
     List<NodeId> memberIds,
-    int version,
     boolean controllerOnly) {
   public static final String NAME = "meta.properties";
   static final String TEMP_NAME = "meta.properties.new";
@@ -50,10 +48,10 @@ public record MetaProperties(
     memberIds = memberIds.size() == members.size() ? List.copyOf(memberIds) : List.of();
   }
 
-  /** Creates the identity of a version 1 data directory, which every release can read. */
+  /** Creates the identity of a new data directory. */
   public MetaProperties(
       NodeId node, Optional<UUID> cluster, List<NodeId> voters, List<String> members) {
-    this(node, cluster, voters, members, List.of(), 1, false);
+    this(node, cluster, voters, members, List.of(), false);
   }
 
   /**
@@ -129,7 +127,6 @@ public record MetaProperties(
         ids(properties, "voters"),
         items(properties, "members"),
         ids(properties, "member.ids"),
-        Integer.parseInt(properties.getProperty("version")),
         "controller".equals(properties.getProperty("process.roles")));
   }
 
@@ -149,9 +146,8 @@ public record MetaProperties(
   /** Replaces the file atomically. The change is durable on return. */
   public void write(Disk disk) {
     String text =
-        "version=%d\nnode.id=%d\ncluster.id=%s\nvoters=%s\nmembers=%s\nmember.ids=%s\n%s"
+        "version=2\nnode.id=%d\ncluster.id=%s\nvoters=%s\nmembers=%s\nmember.ids=%s\n%s"
             .formatted(
-                version,
                 node.value(),
                 cluster.map(UUID::toString).orElse(""),
                 text(voters),
@@ -167,19 +163,31 @@ public record MetaProperties(
     disk.flushDirectory("");
   }
 
+  /**
+   * Rewrites a file of version 1. Must precede the conversion of {@code replica-states}, so that
+   * releases that cannot read its result reject the directory.
+   */
+  public void convert(Disk disk) {
+    if (!StandardCharsets.UTF_8
+        .decode(AppendFile.contents(disk, NAME))
+        .toString()
+        .startsWith("version=2\n")) {
+      write(disk);
+    }
+  }
+
   public MetaProperties withVoters(List<NodeId> known) {
-    return new MetaProperties(node, cluster, known, members, memberIds, version, controllerOnly);
+    return new MetaProperties(node, cluster, known, members, memberIds, controllerOnly);
   }
 
   public MetaProperties withCluster(UUID id) {
-    return new MetaProperties(
-        node, Optional.of(id), voters, members, memberIds, version, controllerOnly);
+    return new MetaProperties(node, Optional.of(id), voters, members, memberIds, controllerOnly);
   }
 
   public MetaProperties withMembers(Map<NodeId, Endpoint> others) {
     List<NodeId> ids = others.keySet().stream().sorted().toList();
     List<String> addresses = ids.stream().map(id -> String.valueOf(others.get(id))).toList();
-    return new MetaProperties(node, cluster, voters, addresses, ids, version, controllerOnly);
+    return new MetaProperties(node, cluster, voters, addresses, ids, controllerOnly);
   }
 
   /** Returns the addresses of the other brokers whose IDs are known. */
@@ -194,11 +202,7 @@ public record MetaProperties(
     return cluster.isPresent() && !(members.isEmpty() && voters.equals(List.of(node)));
   }
 
-  public MetaProperties upgraded() {
-    return new MetaProperties(node, cluster, voters, members, memberIds, 2, controllerOnly);
-  }
-
   public MetaProperties withControllerOnly(boolean only) {
-    return new MetaProperties(node, cluster, voters, members, memberIds, version, only);
+    return new MetaProperties(node, cluster, voters, members, memberIds, only);
   }
 }

@@ -2,7 +2,6 @@ package io.dure.server.secure;
 
 import io.dure.broker.request.Cluster;
 import io.dure.controller.api.CommandResult.Result;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.JoinTokenEvent;
 import io.dure.metadata.JoinTokenImage;
 import io.dure.rpc.PeerRequest.ChangeJoinToken;
@@ -22,13 +21,6 @@ record JoinTokenRecorder(Cluster cluster) {
   Optional<Result> record(JoinTokenEvent event, JoinTokenImage token) {
     if (!cluster.hasCaughtUp()) {
       return Optional.empty();
-    }
-    Optional<String> rejection = FeatureLevel.EXTENDED_SECURITY.rejection(cluster.image());
-    if (rejection.isPresent()) {
-      // The controller may not support the request, and no limit or revocation has been recorded.
-      boolean needsRecord = token.isLimited() || event == JoinTokenEvent.REVOKE;
-      return Optional.of(
-          needsRecord ? new Result(WireError.UNSUPPORTED_VERSION, rejection) : Result.DONE);
     }
     var response = new CompletableFuture<Optional<ChangeJoinToken.Response>>();
     cluster

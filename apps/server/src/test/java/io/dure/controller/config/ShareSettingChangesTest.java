@@ -14,7 +14,6 @@ import io.dure.controller.api.CommandResult.Result;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.api.ControllerSettings;
 import io.dure.metadata.ConfigResource;
-import io.dure.metadata.MetadataRecord;
 import io.dure.security.Author;
 import io.dure.security.Authorizer;
 import io.dure.server.config.Config;
@@ -140,16 +139,6 @@ class ShareSettingChangesTest {
         .containsEntry(AUTHOR, "User:ann at ::1");
   }
 
-  @Test
-  void authorIsNotStoredBeforeTheUpgradeIsFinalized() {
-    assertDone(create("dlq.g", Map.of(ACCEPTS, "true")));
-    cluster.configure(new MetadataRecord.FeatureLevelSet("dure.version", 0));
-    enableAcls();
-
-    assertThat(authorAfter("User:ann", DLQ, "dlq.g")).isEmpty();
-    assertThat(cluster.image.configs().of(ConfigResource.group("g"))).containsKey(DLQ);
-  }
-
   private static void assertDone(Result result) {
     assertThat(result).isEqualTo(Result.DONE);
   }
@@ -180,17 +169,7 @@ class ShareSettingChangesTest {
   }
 
   @Test
-  void valuesThatThePreviousReleaseWouldClampNeedTheFinalizedUpgrade() {
-    cluster.configure(new MetadataRecord.FeatureLevelSet("dure.version", 0));
-
-    assertDone(set(GROUP, LOCK, "60000", DELIVERIES, "10"));
-    assertInvalid(set(GROUP, LOCK, "60001"), LOCK + " cannot exceed 60000", "upgrade finalize");
-    assertInvalid(set(GROUP, DELIVERIES, "11"), DELIVERIES + " cannot exceed 10");
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1})
-  void explicitLimitsHoldAtEveryLevel(int level) throws Exception {
+  void explicitLimitsHold() throws Exception {
     Config config =
         Config.of(
             Map.of(
@@ -198,7 +177,6 @@ class ShareSettingChangesTest {
                 "group.share.max.delivery.count.limit", "7"));
     var brokers = GroupKeys.Brokers.of(config::getOrDefault);
     cluster = TestCluster.of(1, ControllerSettings.DEFAULTS.withGroups(brokers));
-    cluster.configure(new MetadataRecord.FeatureLevelSet("dure.version", level));
 
     assertDone(set(GROUP, LOCK, "600000", DELIVERIES, "7"));
     assertInvalid(set(GROUP, LOCK, "600001"), "15000 to 600000");

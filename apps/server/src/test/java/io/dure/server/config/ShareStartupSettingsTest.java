@@ -16,15 +16,16 @@ class ShareStartupSettingsTest {
   @Test
   void defaultsAreThoseOfKafkaExceptForLongJobs() {
     var kafka = new KafkaSettings();
-    Map<String, String> previous = ShareKeys.inPreviousRelease(Map.of());
-
-    assertThat(previous)
-        .containsOnlyKeys(
-            "group.share.max.record.lock.duration.ms", "group.share.max.delivery.count.limit");
+    Map<String, String> differing =
+        Map.of(
+            "group.share.max.record.lock.duration.ms",
+            "60000",
+            "group.share.max.delivery.count.limit",
+            "10");
     for (Setting<?> setting : ShareKeys.KEYS.settings()) {
       assertThat(kafka.defaultOf(setting.key()))
           .as(setting.key())
-          .contains(previous.getOrDefault(setting.key(), setting.defaultValue()));
+          .contains(differing.getOrDefault(setting.key(), setting.defaultValue()));
     }
   }
 

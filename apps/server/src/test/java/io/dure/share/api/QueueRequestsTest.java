@@ -201,7 +201,6 @@ class QueueRequestsTest {
   }
 
   private DeadRecords lookUp(String topic, TopicId id) {
-    cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 2));
     cluster
         .handlersOf(NodeId.of(2))
         .register(

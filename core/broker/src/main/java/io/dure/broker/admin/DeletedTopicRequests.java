@@ -18,7 +18,6 @@ import io.dure.broker.request.RequestContext;
 import io.dure.config.TopicKeys;
 import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.metadata.backup.BackupRetention;
@@ -105,7 +104,7 @@ public final class DeletedTopicRequests {
             .limit(ListDeletedTopics.MAX_TOPICS)
             .map(topic -> describe(topic, image))
             .toList(),
-        FeatureLevel.TOPIC_RESTORE.rejection(image));
+        Optional.empty());
   }
 
   private ListDeletedTopics.Topic describe(TopicImage topic, ClusterImage image) {

@@ -66,7 +66,6 @@ public final class SettingPermissions {
             BalanceKeys.BALANCE_GRACE_MS,
             BalanceKeys.DISK_LIMIT,
             BalanceKeys.BALANCE_PLACED,
-            BalanceKeys.BALANCE_PLACED_LEGACY,
             BalanceKeys.DRAINED,
             BalanceKeys.DECOMMISSIONED,
             BalanceKeys.LEADER_RACKS)) {

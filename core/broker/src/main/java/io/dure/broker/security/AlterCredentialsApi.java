@@ -1,6 +1,5 @@
 package io.dure.broker.security;
 
-import io.dure.broker.forward.AccessRule;
 import io.dure.broker.forward.ControllerForwarder;
 import io.dure.broker.forward.ForwardedApi;
 import io.dure.broker.request.ControllerErrors;
@@ -9,7 +8,6 @@ import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.CredentialsImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.security.ScramCredential;
 import io.dure.security.ScramMechanism;
 import io.dure.wire.WireError;
@@ -103,12 +101,6 @@ public final class AlterCredentialsApi
   @Override
   public int timeoutMs(AlterUserScramCredentialsRequestData request) {
     return ControllerForwarder.MIN_WAIT_MS;
-  }
-
-  @Override
-  public AccessRule<AlterUserScramCredentialsRequestData, AlterUserScramCredentialsResponseData>
-      accessRule() {
-    return SecurityRule.of(this, _ -> FeatureLevel.SECURITY);
   }
 
   @Override

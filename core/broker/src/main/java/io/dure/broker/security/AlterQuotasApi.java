@@ -1,13 +1,11 @@
 package io.dure.broker.security;
 
-import io.dure.broker.forward.AccessRule;
 import io.dure.broker.forward.ControllerForwarder;
 import io.dure.broker.forward.ForwardedApi;
 import io.dure.broker.request.ControllerErrors;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.QuotasImage;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
@@ -93,11 +91,6 @@ public final class AlterQuotasApi
   @Override
   public int timeoutMs(AlterClientQuotasRequestData request) {
     return ControllerForwarder.MIN_WAIT_MS;
-  }
-
-  @Override
-  public AccessRule<AlterClientQuotasRequestData, AlterClientQuotasResponseData> accessRule() {
-    return SecurityRule.of(this, _ -> FeatureLevel.SECURITY);
   }
 
   @Override

@@ -1,14 +1,11 @@
 package io.dure.broker.security;
 
-import io.dure.broker.forward.AccessRule;
 import io.dure.broker.forward.ControllerForwarder;
 import io.dure.broker.forward.ForwardedApi;
 import io.dure.broker.request.ControllerErrors;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
-import io.dure.security.IpNetwork;
 import io.dure.wire.WireError;
 import java.util.Optional;
 import org.apache.kafka.common.message.CreateAclsRequestData;
@@ -68,16 +65,6 @@ public final class CreateAclsApi
   @Override
   public int timeoutMs(CreateAclsRequestData request) {
     return ControllerForwarder.MIN_WAIT_MS;
-  }
-
-  @Override
-  public AccessRule<CreateAclsRequestData, CreateAclsResponseData> accessRule() {
-    return SecurityRule.of(
-        this,
-        request ->
-            request.creations().stream().anyMatch(each -> IpNetwork.isCidr(each.host()))
-                ? FeatureLevel.EXTENDED_SECURITY
-                : FeatureLevel.SECURITY);
   }
 
   @Override

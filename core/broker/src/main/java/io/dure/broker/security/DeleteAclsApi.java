@@ -1,13 +1,11 @@
 package io.dure.broker.security;
 
-import io.dure.broker.forward.AccessRule;
 import io.dure.broker.forward.ControllerForwarder;
 import io.dure.broker.forward.ForwardedApi;
 import io.dure.broker.request.ControllerErrors;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.PatternType;
@@ -115,11 +113,6 @@ public final class DeleteAclsApi
   @Override
   public int timeoutMs(DeleteAclsRequestData request) {
     return ControllerForwarder.MIN_WAIT_MS;
-  }
-
-  @Override
-  public AccessRule<DeleteAclsRequestData, DeleteAclsResponseData> accessRule() {
-    return SecurityRule.of(this, _ -> FeatureLevel.SECURITY);
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.dure.group.share;
 
 import io.dure.base.TopicId;
 import io.dure.memory.MemoryBudget.Growth;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.PartitionImage;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.SharePage;
@@ -223,7 +222,7 @@ final class DeliveryStore {
     ShareSummary old = table.find(key).flatMap(StoredPartition::summary).orElse(ShareSummary.at(0));
     var summary =
         new ShareSummary(offset, offset, 0, 0, 0, Optional.empty(), old.failed(), old.deleted());
-    if (old.failed() > 0 && FeatureLevel.RELEASE_0_2.isReached(context.image())) {
+    if (old.failed() > 0) {
       summary = summary.withDead(0, offset, 0);
     }
     store(

@@ -31,26 +31,9 @@ final class PageCodec {
 
   /** Encodes a page that contains no completed records. */
   static ByteBuffer encode(Page page, ShareSettings settings, KnownRecords known) {
-    Runs runs = page.runs(_ -> true);
-    if (settings.isUpgraded()) {
-      // With key order, the time of a record depends on other pages.
-      long dueMs = settings.keyOrder() ? 0 : page.earliestDueMs();
-      return new Content(page.from, runs, dueMs, known).encode();
-    }
-    var out = new FieldWriter().int8(0);
-    long[] previousEnd = {page.from};
-    runs.forEach((first, length, code, dueMs) -> {
-      for (int done = 0; done < length && RecordCode.state(code).isPending(); ) {
-        int part = Math.min(length - done, Page.MAX_RECORDS);
-        out.varlong(first + done - previousEnd[0]).varint(part).varint(RecordCode.toVersion0(code));
-        if (RecordCode.hasTime(code)) {
-          out.varlong(dueMs);
-        }
-        done += part;
-        previousEnd[0] = first + done;
-      }
-    });
-    return out.toBuffer();
+    // With key order, the time of a record depends on other pages.
+    long dueMs = settings.keyOrder() ? 0 : page.earliestDueMs();
+    return new Content(page.from, page.runs(_ -> true), dueMs, known).encode();
   }
 
   /**

@@ -67,10 +67,4 @@ final class RecordCode {
     int failures = code >>> 2;
     return (failures << FAILURES_SHIFT) | (failures > 0 ? UNANSWERED : 0) | (code & 3);
   }
-
-  /** Converts the code of a pending record. */
-  static int toVersion0(int code) {
-    int kind = code & KIND_MASK;
-    return ((code >>> FAILURES_SHIFT) << 2) | (kind == DISCARDED ? REJECTED : kind);
-  }
 }

@@ -60,8 +60,7 @@ public record ShareDefaults(Map<String, String> startup) {
         ShareGroupKeys.RETRY_DELAY_MAX_MS.get(own),
         ShareGroupKeys.ORDERING.get(own).equals(ShareGroupKeys.BY_KEY),
         deadLetterTopic,
-        ShareGroupKeys.DEAD_LETTER_COPY.get(own),
-        FeatureLevel.RELEASE_0_2.isReached(image));
+        ShareGroupKeys.DEAD_LETTER_COPY.get(own));
   }
 
   private static OffsetReset offsetReset(String value) {

@@ -34,13 +34,12 @@ public final class SharePartition {
 
   private long incomplete;
   private boolean hasDelivered;
-  private boolean storesKnownRecords;
 
   /** Initially true, so that the stored due times are discarded only if it turns out false. */
   private boolean readsTimes = true;
 
-  /** The offset from which every dead record is known; empty while none can be stored. */
-  private Optional<Long> deadFrom;
+  /** The offset from which every dead record is known. */
+  private long deadFrom;
 
   /**
    * Restores stored state. All pages count as changed, so the first write replaces the remains of
@@ -59,7 +58,7 @@ public final class SharePartition {
     this.order = new DeliveryOrder(window);
     this.failed = summary.failed();
     this.incomplete = summary.incomplete();
-    this.deadFrom = summary.deadFrom();
+    this.deadFrom = summary.deadFrom().orElse(window.end());
     configure(settings);
     records.settle();
   }
@@ -78,20 +77,11 @@ public final class SharePartition {
       window.setKeyOrder(changed.keyOrder());
       window.invalidate();
     }
-    if (changed.isUpgraded() && deadFrom.isEmpty()) {
-      deadFrom = Optional.of(window.end());
-    }
     settings = changed;
   }
 
-  /**
-   * Sets the properties of the topic and the cluster.
-   *
-   * @param hasTimes whether records can have delivery times
-   * @param storesKnown whether pages may have {@link KnownRecords}
-   */
-  public void configure(boolean hasTimes, boolean storesKnown) {
-    storesKnownRecords = storesKnown;
+  /** Sets whether the records of the topic can have delivery times. */
+  public void configure(boolean hasTimes) {
     if (hasTimes != readsTimes) {
       readsTimes = hasTimes;
       window.invalidate();
@@ -319,7 +309,7 @@ public final class SharePartition {
 
   private void completeAsDead(PendingRecord record) {
     window.complete(record);
-    if (deadFrom.isPresent() && record.offset() >= window.logStart()) {
+    if (record.offset() >= window.logStart()) {
       record.setState(RecordState.DEAD);
     }
   }
@@ -380,7 +370,7 @@ public final class SharePartition {
 
   /** Returns the operators' view of single records. */
   public RecordRemedies remedies() {
-    return new RecordRemedies(this, window, locks, deadFrom.orElse(Long.MAX_VALUE));
+    return new RecordRemedies(this, window, locks, deadFrom);
   }
 
   // ---- state
@@ -398,7 +388,7 @@ public final class SharePartition {
     long forgotten = records.deadBeyond(MAX_DEAD_BYTES);
     if (forgotten > 0) {
       // The pages are stored first. If the summary is lost, these records count as completed.
-      deadFrom = deadFrom.map(it -> Math.max(it, forgotten));
+      deadFrom = Math.max(deadFrom, forgotten);
       records.visit(
           0,
           forgotten,
@@ -411,9 +401,8 @@ public final class SharePartition {
           });
     }
     int mode = KnownRecords.mode(settings, readsTimes);
-    return records.takeChanges(page ->
-        PageCodec.encode(
-            page, settings, storesKnownRecords ? records.known.of(page, mode) : KnownRecords.NONE));
+    return records.takeChanges(
+        page -> PageCodec.encode(page, settings, records.known.of(page, mode)));
   }
 
   public ShareSummary summary() {
@@ -428,7 +417,7 @@ public final class SharePartition {
         failed,
         window.deleted(),
         counts.dead,
-        deadFrom.map(it -> Math.max(it, window.logStart())),
+        Optional.of(Math.max(deadFrom, window.logStart())),
         incomplete);
   }
 

@@ -11,7 +11,6 @@ import java.util.Optional;
  * @param retryDelayMs the delay after the first failed delivery; 0 for none
  * @param keyOrder whether a record waits for the earlier records with its key
  * @param copiesRecord whether a dead letter contains the key, value and headers of its record
- * @param isUpgraded whether the feature level allows version 1 of the stored state
  */
 public record ShareSettings(
     int sessionTimeoutMs,
@@ -27,8 +26,7 @@ public record ShareSettings(
     long retryDelayMaxMs,
     boolean keyOrder,
     Optional<String> deadLetterTopic,
-    boolean copiesRecord,
-    boolean isUpgraded) {
+    boolean copiesRecord) {
   /** The first delay beyond the delivery limit, if the group has no retry delay. */
   private static final long FIRST_BACKOFF_MS = 1_000;
 

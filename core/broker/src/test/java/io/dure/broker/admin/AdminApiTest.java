@@ -14,7 +14,6 @@ import io.dure.broker.request.ResourcePermission;
 import io.dure.codec.FieldWriter;
 import io.dure.memory.Budget;
 import io.dure.memory.MemoryUse;
-import io.dure.metadata.MetadataRecord.FeatureLevelSet;
 import io.dure.metadata.MetadataRecord.TopicConfigured;
 import io.dure.pki.ClusterCa;
 import io.dure.pki.JoinToken;
@@ -200,9 +199,7 @@ class AdminApiTest {
   @Test
   void topicsThatSkipTheFlushAreListed() {
     var clicks = cluster.topic("clicks", 1);
-    cluster.write(
-        new FeatureLevelSet("dure.durability.version", 1),
-        new TopicConfigured(clicks, "durability", Optional.of("replicated")));
+    cluster.write(new TopicConfigured(clicks, "durability", Optional.of("replicated")));
 
     assertThat(call(new AdminRequest.ListUnflushedTopics(SELF)).topics()).containsExactly("clicks");
   }

@@ -30,7 +30,7 @@ class FailingRecordsTest {
 
   private static ShareSettings settings(boolean keyOrder) {
     ShareSettings it = ShareDefaults.DEFAULTS.forGroup(ClusterImage.EMPTY, "g");
-    return QueueFixture.changed(it, keyOrder, true);
+    return QueueFixture.changed(it, keyOrder);
   }
 
   private static void fail(QueueFixture queue, Failure how, List<Long> held) {

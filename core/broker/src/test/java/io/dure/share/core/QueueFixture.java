@@ -53,15 +53,10 @@ final class QueueFixture {
         3 * retryDelayMs,
         keyOrder,
         deadLetters ? Optional.of("dlq.orders") : Optional.empty(),
-        false,
-        true);
+        false);
   }
 
-  static ShareSettings beforeUpgrade(ShareSettings it) {
-    return changed(it, it.keyOrder(), false);
-  }
-
-  static ShareSettings changed(ShareSettings it, boolean keyOrder, boolean isUpgraded) {
+  static ShareSettings changed(ShareSettings it, boolean keyOrder) {
     return new ShareSettings(
         it.sessionTimeoutMs(),
         it.heartbeatIntervalMs(),
@@ -76,8 +71,7 @@ final class QueueFixture {
         it.retryDelayMaxMs(),
         keyOrder,
         it.deadLetterTopic(),
-        it.copiesRecord(),
-        isUpgraded);
+        it.copiesRecord());
   }
 
   Moment now() {

@@ -40,8 +40,7 @@ class ShareDefaultsTest {
                 900_000,
                 false,
                 Optional.empty(),
-                false,
-                true));
+                false));
     assertThat(ShareDefaults.DEFAULTS.maxMembers()).isEqualTo(200);
     assertThat(ShareDefaults.DEFAULTS.maxSessions()).isEqualTo(2_000);
   }
@@ -78,7 +77,6 @@ class ShareDefaultsTest {
                 4_000,
                 true,
                 Optional.of("dlq.a"),
-                true,
                 true));
   }
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SharePartitionTest {
+
   private static QueueFixture unordered(String keys) {
     var queue = new QueueFixture(settings(5, 2_000, 0, false, false));
     queue.produce(keys);
@@ -150,10 +151,21 @@ class SharePartitionTest {
 
   @Test
   void pageFormatsAreStable() {
-    ShareSettings upgraded = settings(5, 2_000, 1_000, true, true);
-    assertThat(firstPage(QueueFixture.beforeUpgrade(upgraded)))
-        .isEqualTo("00" + "010200" + "000105a88c3d" + "000106");
-    assertThat(firstPage(upgraded)).isEqualTo("0100" + "00" + "010200" + "000121a88c3d" + "000122");
+    assertThat(firstPage(settings(5, 2_000, 1_000, true, true)))
+        .isEqualTo("0200" + "010305a88c3d" + "00" + "010200" + "000121a88c3d" + "000122");
+  }
+
+  @Test
+  void pageOfVersion0IsReadable() {
+    byte[] stored = HexFormat.of().parseHex("00" + "010200" + "000105a88c3d" + "000106");
+    var page = new SharePage(0, Long.MAX_VALUE, ByteBuffer.wrap(stored));
+    var summary = new ShareSummary(1, 5, 4, 0, 0, Optional.empty(), 0, 0);
+
+    ByteBuffer converted = PageCodec.contents(summary, List.of(page)).getFirst().encode();
+
+    // A failed delivery counts as unanswered.
+    String version1 = "0100" + "00" + "010200" + "000129a88c3d" + "00012a";
+    assertThat(converted).isEqualTo(ByteBuffer.wrap(HexFormat.of().parseHex(version1)));
   }
 
   private static String firstPage(ShareSettings settings) {

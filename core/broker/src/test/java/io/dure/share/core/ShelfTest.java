@@ -6,6 +6,7 @@ import static io.dure.share.core.Acknowledgement.Type.RELEASE;
 import static io.dure.share.core.QueueFixture.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.rpc.ShareSummary;
 import io.dure.share.core.QueueFixture.Entry;
 import io.dure.share.core.RecordRemedies.Standing;
 import java.util.List;
@@ -237,14 +238,12 @@ class ShelfTest {
 
   @Test
   void recordsThatFailedBeforeTheUpgradeAreUnknown() {
-    ShareSettings upgraded = settings(5, 500, 0, false, false);
-    var queue = new QueueFixture(QueueFixture.beforeUpgrade(upgraded));
+    var queue = new QueueFixture(settings(5, 500, 0, false, false));
     queue.produce("--");
-    queue.acknowledge("a", REJECT, queue.acquire("a", 1));
-    queue.store();
-    assertThat(queue.summary.deadFrom()).isEmpty();
-    queue.settings = upgraded;
-    queue.failOver();
+    // Below dure.version 1, a failed record was only counted.
+    queue.summary = new ShareSummary(1, 1, 0, 0, 0, Optional.empty(), 1, 0);
+
+    queue.core = queue.load();
     queue.produce("-");
     queue.acknowledge("a", REJECT, queue.acquire("a", 9));
     assertThat(standings(queue.core))

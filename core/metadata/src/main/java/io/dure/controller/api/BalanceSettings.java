@@ -68,8 +68,7 @@ public record BalanceSettings(
         BalanceKeys.BALANCE.in(changed).orElse(enabled),
         BalanceKeys.BALANCE_GRACE_MS.in(changed).orElse(graceMs),
         BalanceKeys.BALANCE_MOVES.in(changed).orElse(movesPerBroker),
-        BalanceKeys.BALANCE_PLACED.in(changed).orElse(movePlaced)
-            || BalanceKeys.BALANCE_PLACED_LEGACY.get(changed),
+        BalanceKeys.BALANCE_PLACED.in(changed).orElse(movePlaced),
         checkIntervalMs,
         imbalanceTolerance,
         loadCheckIntervalMs,

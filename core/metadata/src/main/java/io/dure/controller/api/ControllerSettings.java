@@ -79,7 +79,7 @@ public record ControllerSettings(
           GroupKeys.Brokers.DEFAULTS,
           0,
           Optional.empty(),
-          Feature.DURE_VERSION.initial());
+          Feature.DURE_VERSION.max());
 
   public ControllerSettings {
     staticDefaults = Map.copyOf(staticDefaults);

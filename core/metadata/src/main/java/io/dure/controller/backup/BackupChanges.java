@@ -303,12 +303,7 @@ public final class BackupChanges {
           "A restore can accept at most %d gaps. Cancel it, and restore fewer topics at a time."
               .formatted(RestoreGap.MAX_ACCEPTED));
     }
-    List<MetadataRecord> records = List.of(new MetadataRecord.RestoreChanged(next));
-    Optional<CommandResult.Result> rejection = context.levelRejection(records);
-    if (rejection.isPresent()) {
-      return new CommandResult.Rejected(rejection.get());
-    }
-    context.append(records);
+    context.append(List.of(new MetadataRecord.RestoreChanged(next)));
     return DONE;
   }
 

@@ -43,35 +43,9 @@ public final class FeatureLevels {
       }
     }
     if (results.stream().allMatch(CommandResult.Result::isDone) && !command.validateOnly()) {
-      if (context.image().level(Feature.DURE_VERSION) == 0
-          && command.updates().stream().anyMatch(FeatureLevels::finalizesUpgrade)) {
-        records.addAll(earlierLevels(command));
-      }
       context.append(records);
     }
     return new CommandResult.FeaturesUpdated(results);
-  }
-
-  private static boolean finalizesUpgrade(Command.FeatureUpdate update) {
-    return update.feature().equals(Feature.DURE_VERSION.featureName()) && update.level() > 0;
-  }
-
-  /**
-   * Returns the other levels that only an operator raises, and that come with {@link
-   * Feature#DURE_VERSION}, except those in the request. Every release with that feature supports
-   * them.
-   */
-  private List<MetadataRecord> earlierLevels(Command.UpdateFeatures command) {
-    return Stream.of(
-            Feature.STORAGE_VERSION,
-            Feature.RESTORE_VERSION,
-            Feature.SHARE_VERSION,
-            Feature.STREAMS_VERSION)
-        .filter(it -> context.image().level(it) < it.max())
-        .filter(
-            it -> command.updates().stream().noneMatch(u -> u.feature().equals(it.featureName())))
-        .<MetadataRecord>map(it -> new MetadataRecord.FeatureLevelSet(it.featureName(), it.max()))
-        .toList();
   }
 
   private int level(String feature) {

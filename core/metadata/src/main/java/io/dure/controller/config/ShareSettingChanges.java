@@ -2,14 +2,12 @@ package io.dure.controller.config;
 
 import io.dure.config.Setting;
 import io.dure.config.ShareGroupKeys;
-import io.dure.config.ShareKeys;
 import io.dure.config.TopicKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.TopicNames;
 import io.dure.metadata.ConfigResource;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.ShareTopics;
 import io.dure.security.Author;
 import io.dure.wire.WireError;
@@ -37,8 +35,7 @@ final class ShareSettingChanges {
               requested(ShareGroupKeys.DEAD_LETTER_TOPIC, alteration, after)
                   .filter(name -> !name.isEmpty())
                   .flatMap(name -> deadLetterProblem(context, name))
-                  .or(() -> authorProblem(alteration))
-                  .or(() -> levelProblem(context, after));
+                  .or(() -> authorProblem(alteration));
           case BROKER ->
               requested(TopicKeys.CLEANUP_POLICY.synonym().orElseThrow(), alteration, after)
                   .filter(policy -> policy.contains("compact"))
@@ -50,8 +47,7 @@ final class ShareSettingChanges {
 
   /**
    * Returns the settings with the author of a group's dead letters, which is the client that has
-   * last set their topic or enabled copying. Without ACLs, or before the upgrade is finalized, no
-   * author is stored.
+   * last set their topic or enabled copying. Without ACLs, no author is stored.
    */
   static Map<String, String> withAuthor(
       ControllerContext context,
@@ -65,25 +61,11 @@ final class ShareSettingChanges {
     } else if (isRequested(ShareGroupKeys.DEAD_LETTER_TOPIC, alteration)
         || requested(ShareGroupKeys.DEAD_LETTER_COPY, alteration, after).orElse(false)) {
       result.remove(key);
-      if (context.settings().authorizer().isPresent()
-          && FeatureLevel.RELEASE_0_2.isReached(context.image())) {
+      if (context.settings().authorizer().isPresent()) {
         author.ifPresent(it -> result.put(key, it.toString()));
       }
     }
     return result;
-  }
-
-  /** Until the upgrade is finalized, a release before 0.2.0 may apply the settings. */
-  private static Optional<String> levelProblem(
-      ControllerContext context, Map<String, String> after) {
-    Map<String, String> previous = ShareKeys.inPreviousRelease(context.settings().groups().share());
-    return ShareGroupKeys.findClamped(after, previous)
-        .flatMap(it ->
-            FeatureLevel.RELEASE_0_2
-                .rejection(context.image())
-                .map(why ->
-                    "%s cannot exceed %d yet. %s"
-                        .formatted(it.setting().key(), it.brokers().max().get(previous), why)));
   }
 
   /** A client that replaces all settings may send back the author that it has read. */

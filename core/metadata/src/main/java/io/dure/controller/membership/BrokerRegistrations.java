@@ -1,11 +1,9 @@
 package io.dure.controller.membership;
 
 import io.dure.base.NodeId;
-import io.dure.config.TopicKeys;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.state.ControllerContext;
 import io.dure.metadata.BrokerImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.FeatureMismatch;
 import io.dure.metadata.MetadataRecord;
 import java.util.LinkedHashMap;
@@ -93,23 +91,8 @@ public final class BrokerRegistrations {
                 request.features(),
                 controllerOnly,
                 request.recordedInDirectory())));
-    raiseLevelOfDefaults();
     liveness.onRegistered(node);
     return Optional.of(node);
-  }
-
-  /**
-   * Raises the feature level that the brokers' static topic defaults require, once all brokers
-   * support it.
-   */
-  private void raiseLevelOfDefaults() {
-    String key = TopicKeys.DURABILITY.key();
-    FeatureLevel level =
-        FeatureLevel.ofSetting(
-            key, Optional.ofNullable(context.settings().staticDefaults().get(key)));
-    if (!level.isReached(context.image()) && level.rejection(context.image()).isEmpty()) {
-      context.append(List.of(level.record()));
-    }
   }
 
   private boolean checkReplaced(UUID process, boolean taken) {

@@ -5,7 +5,6 @@ import io.dure.base.TopicId;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.ControllerContext;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirrorImage;
@@ -14,7 +13,6 @@ import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.model.CopySeal;
-import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorPhase;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -139,9 +137,8 @@ final class MirrorSwitches {
               phase, active.whole(), active.allowActiveGroups(), active.accepted());
       return move(mirror.nextStep(Optional.of(next), false), switching(), phase);
     }
-    List<MirrorFinding> remaining =
-        FeatureLevel.RELEASE_0_2.isReached(context.image()) ? change.remaining() : List.of();
-    MirrorImage next = mirror.nextStep(Optional.empty(), active.whole()).leaving(remaining);
+    MirrorImage next =
+        mirror.nextStep(Optional.empty(), active.whole()).leaving(change.remaining());
     return obstacle(phase)
         .map(MirrorResults::invalid)
         .orElseGet(() -> move(next, switching(), phase));

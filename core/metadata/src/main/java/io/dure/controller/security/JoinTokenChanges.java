@@ -1,11 +1,9 @@
 package io.dure.controller.security;
 
-import io.dure.config.Feature;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.ControllerContext;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.JoinTokenEvent;
 import io.dure.metadata.JoinTokenImage;
 import io.dure.metadata.MetadataRecord;
@@ -71,7 +69,7 @@ public final class JoinTokenChanges {
     int remaining = image.joinTokens().size() - records.size();
     boolean isFull = isNew && remaining >= MAX_TOKENS + (token.revoked() ? RESERVE : 0);
     boolean needsRecord = token.isLimited() || token.revoked();
-    if (!needsRecord && (isFull || !recordsAllTokens(image))) {
+    if (!needsRecord && isFull) {
       return new CommandResult.SecurityChanged();
     }
     if (isFull) {
@@ -82,16 +80,6 @@ public final class JoinTokenChanges {
     records.add(new MetadataRecord.JoinTokenChanged(token));
     return new SecurityRecords(context)
         .appendOrReject(records, new CommandResult.SecurityChanged());
-  }
-
-  /**
-   * Returns whether ordinary tokens are recorded too. They must not raise the feature level while a
-   * downgrade is still possible.
-   */
-  private static boolean recordsAllTokens(ClusterImage image) {
-    return FeatureLevel.EXTENDED_SECURITY.isReached(image)
-        || (image.level(Feature.STORAGE_VERSION) >= 1
-            && FeatureLevel.EXTENDED_SECURITY.rejection(image).isEmpty());
   }
 
   private static CommandResult rejected(String reason) {

@@ -12,7 +12,6 @@ import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.api.ControllerSettings;
 import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.NodeRoles;
 import io.dure.metadata.PartitionImage;
@@ -20,6 +19,7 @@ import io.dure.metadata.ShareTopics;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.metadata.VotingSet;
+import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -32,7 +32,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * State that the parts of an active controller share: the image with everything appended so far,
@@ -298,20 +297,16 @@ public final class ControllerContext {
    * needs this only to validate, or to reject one of several resources.
    */
   public Optional<CommandResult.Result> levelRejection(List<MetadataRecord> records) {
-    return FeatureLevel.missing(image, records).stream()
-        .flatMap(level ->
-            level
-                .rejection(image)
-                .map(text -> CommandResult.Result.rejected(level.error(), text))
-                .stream())
-        .findFirst();
+    return records.stream()
+        .flatMap(record -> record.requiredLevel().rejection(image).stream())
+        .findFirst()
+        .map(text -> CommandResult.Result.rejected(WireError.INVALID_CONFIG, text));
   }
 
   /**
-   * Appends the records as one atomic batch and applies them to the image. The batch first raises
-   * the feature levels that the records require.
+   * Appends the records as one atomic batch and applies them to the image.
    *
-   * @throws UnsupportedLevelException if a broker does not support such a level
+   * @throws UnsupportedLevelException if the cluster lacks a level that a record requires
    */
   public void append(List<MetadataRecord> records) {
     flush();
@@ -340,23 +335,14 @@ public final class ControllerContext {
     }
   }
 
-  /** Applies the feature gate, through which every record passes. */
-  private List<MetadataRecord> withLevels(List<MetadataRecord> records) {
+  private void write(List<MetadataRecord> records) {
+    if (records.isEmpty()) {
+      return;
+    }
     Optional<CommandResult.Result> rejection = levelRejection(records);
     if (rejection.isPresent()) {
       throw new UnsupportedLevelException(rejection.get());
     }
-    return Stream.concat(
-            FeatureLevel.missing(image, records).stream().map(FeatureLevel::record),
-            records.stream())
-        .toList();
-  }
-
-  private void write(List<MetadataRecord> requested) {
-    if (requested.isEmpty()) {
-      return;
-    }
-    List<MetadataRecord> records = withLevels(requested);
     backlog.spend(Work.BATCH);
     long baseOffset = image.endOffset();
     ClusterImage before = image;

@@ -3,8 +3,8 @@ package io.dure.controller.state;
 import io.dure.controller.api.CommandResult;
 
 /**
- * Thrown when records are not appended because a broker does not support their feature level. For a
- * command this is a rejection; for the controller's own records it is a broken invariant.
+ * Thrown when records are not appended because the cluster lacks their feature level. For a command
+ * this is a rejection; for the controller's own records it is a broken invariant.
  */
 public final class UnsupportedLevelException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -6,7 +6,6 @@ import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.CommandJob;
 import io.dure.controller.state.ControllerContext;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
@@ -21,8 +20,8 @@ import java.util.Set;
  * Deletes topics by name or ID. A topic that one request specifies in both ways is not deleted,
  * because the client may mean two different topics.
  *
- * <p>A topic is retained for {@link DeletedTopics} if the feature level and its settings allow it.
- * Internal topics are always erased, because the coordinators recreate them immediately.
+ * <p>A topic is retained for {@link DeletedTopics} if its settings allow it. Internal topics are
+ * always erased, because the coordinators recreate them immediately.
  */
 public final class TopicDeletions {
   private final ControllerContext context;
@@ -119,10 +118,7 @@ public final class TopicDeletions {
           Optional.of(topic.name()), topic.id(), rejection.get());
     }
     TopicSettings settings = context.effectiveSettings(topic.configs());
-    boolean retain =
-        FeatureLevel.TOPIC_RESTORE.isReached(context.image())
-            && !topic.internal()
-            && settings.get(TopicKeys.RESTORE_WINDOW_MS) > 0;
+    boolean retain = !topic.internal() && settings.get(TopicKeys.RESTORE_WINDOW_MS) > 0;
     context.append(
         List.of(
             retain

@@ -296,21 +296,6 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
         .reduce(BackupFloor::min);
   }
 
-  /** Returns whether the range has a format that release 0.2.0 cannot read. */
-  public boolean hasGapOrRestoredSpan() {
-    for (int i = 1; i < spans.size(); i++) {
-      if (spans.get(i - 1).end() != spans.get(i).from()) {
-        return true;
-      }
-    }
-    return spans.stream().anyMatch(Span::isRestored);
-  }
-
-  /** Returns whether the range has a field that release 0.3.0 would drop. */
-  public boolean hasSizeOrIndex() {
-    return spans.stream().anyMatch(it -> it.measured().isPresent() || !it.times().isEmpty());
-  }
-
   /** Returns the number of entries in the indexes of all spans. */
   public int sections() {
     return spans.stream().mapToInt(it -> it.times().size()).sum();

@@ -383,15 +383,4 @@ class BackupChangesTest {
     assertThat(error).isEqualTo(WireError.POLICY_VIOLATION);
     assertThat(cluster.log).hasSize(before);
   }
-
-  @Test
-  void changesWaitForABrokerOfAnEarlierRelease() {
-    cluster.configure(new MetadataRecord.FeatureLevelSet("dure.version", 0));
-    cluster.registerAs(4, new UUID(4, 4), TestCluster.featuresWithout("dure.version"));
-    int before = cluster.log.size();
-
-    assertThat(List.of(change(claim(Optional.empty(), FIRST)), change(begin(FIRST, SOURCE))))
-        .doesNotContain(WireError.NONE);
-    assertThat(cluster.log).hasSize(before);
-  }
 }

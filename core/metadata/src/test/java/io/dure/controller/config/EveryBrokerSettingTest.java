@@ -12,7 +12,6 @@ import io.dure.controller.TestCluster;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.metadata.ConfigResource;
-import io.dure.metadata.FeatureLevel;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -138,22 +137,18 @@ class EveryBrokerSettingTest {
   }
 
   @Test
-  void tuningSettingIsValidatedAndAcceptedOnceEveryControllerKnowsIt() {
+  void tuningSettingIsValidatedAndAccepted() {
     for (Setting<?> each : TuningKeys.KEYS.settings()) {
       assertThat(set(each.key(), each.defaultValue()).isDone()).as(each.key()).isTrue();
       assertThat(set(each.key(), "many").isDone()).as(each.key()).isFalse();
-      assertThat(FeatureLevel.ofSetting(each.key(), Optional.of(each.defaultValue())))
-          .isEqualTo(FeatureLevel.RELEASE_0_4);
     }
   }
 
   @Test
-  void anyNegativeRetentionSizeIsAcceptedOnceEveryBrokerCanReadIt() {
+  void anyNegativeRetentionSizeIsAccepted() {
     String key = "log.retention.bytes";
 
     assertThat(set(key, "-5").isDone()).isTrue();
-    assertThat(FeatureLevel.ofSetting(key, Optional.of("-5"))).isEqualTo(FeatureLevel.RELEASE_0_4);
-    assertThat(FeatureLevel.ofSetting(key, Optional.of("-1"))).isEqualTo(FeatureLevel.BASE);
   }
 
   static Stream<String> rejected() {

@@ -6,7 +6,6 @@ import io.dure.controller.TestCluster;
 import io.dure.controller.api.Command;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirrorChange;
-import io.dure.model.MirrorOptions;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.PermissionType;
@@ -15,7 +14,6 @@ import io.dure.security.ResourceType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,27 +67,12 @@ class FollowedAclsTest {
 
     assertThat(cluster.audited)
         .containsExactly(
-            "mirror old: set feature dure.security.version to level 1",
             "mirror old: added ACL: ALLOW User:ann from * to READ on LITERAL TOPIC a",
             "mirror old: created topic a with 1 partitions and the settings {retention.ms=5}",
             "mirror old: configured topic a: set retention.ms=6",
             "mirror old: increased topic a to 3 partitions",
             "mirror old: removed ACL: ALLOW User:ann from * to READ on LITERAL TOPIC a",
             "mirror old: erased topic a");
-  }
-
-  @Test
-  void wideAclsRequireAFinalizedUpgrade() {
-    cluster.configure(new MetadataRecord.FeatureLevelSet("dure.version", 0));
-
-    mirror.assertRejected(
-        new MirrorChange.Alter(
-            TestMirror.ID,
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.of(new MirrorOptions(List.of(), List.of(), List.of(), true, 1, true, false))),
-        "upgrade finalize");
   }
 
   @Test

@@ -4,7 +4,6 @@ import static io.dure.controller.mirror.TestMirror.ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.TopicId;
-import io.dure.config.Feature;
 import io.dure.config.ShareGroupKeys;
 import io.dure.controller.TestCluster;
 import io.dure.controller.api.Command;
@@ -36,32 +35,6 @@ class MirrorChangesTest {
   private static final UUID OTHER = new UUID(4, 2);
 
   private final TestCluster cluster = TestCluster.of(3);
-
-  @Test
-  void firstMirrorRaisesFeatureLevelPermanently() {
-    assertThat(cluster.image.features()).doesNotContainKey("dure.mirror.version");
-
-    new TestMirror(cluster).accept(new MirrorChange.Delete(ID, false));
-
-    assertThat(cluster.image.level(Feature.MIRROR_VERSION)).isEqualTo(1);
-    var lower = new Command.FeatureUpdate("dure.mirror.version", 0, true);
-    assertThat(cluster.execute(new Command.UpdateFeatures(List.of(lower), false)).toString())
-        .contains("cannot be downgraded");
-    cluster.registerAs(4, OTHER, TestCluster.featuresWithout("dure.mirror.version"));
-    assertThat(cluster.rejections).hasSize(1);
-  }
-
-  @Test
-  void mirrorIsRejectedWhileEarlierReleaseIsRegistered() {
-    cluster.registerAs(4, OTHER, TestCluster.featuresWithout("dure.mirror.version"));
-    int end = cluster.log.size();
-
-    CommandResult result =
-        cluster.execute(new Command.ChangeMirror(TestMirror.creation(ID, "old")));
-
-    assertThat(result.toString()).contains("Broker 4", "does not support mirrors");
-    assertThat(cluster.log).hasSize(end);
-  }
 
   @Test
   void invalidValuesAreRejected() {

@@ -2,15 +2,12 @@ package io.dure.controller.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.config.Feature;
 import io.dure.controller.TestCluster;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.metadata.JoinTokenEvent;
 import io.dure.metadata.JoinTokenImage;
-import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.format.ImageSnapshot;
-import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -45,31 +42,6 @@ class JoinTokenChangesTest {
     assertThat(accepts(JoinTokenEvent.USE, ORDINARY)).isFalse();
     assertThat(ImageSnapshot.read(ImageSnapshot.write(cluster.image)).joinTokens().values())
         .containsExactly(ORDINARY.asRevoked(), TWICE.createdBy("ann").usedOnce().usedOnce());
-  }
-
-  @Test
-  void ordinaryTokenDoesNotPreventDowngradeOfUpgradedCluster() {
-    cluster.configure(new MetadataRecord.FeatureLevelSet(Feature.STORAGE_VERSION.featureName(), 0));
-    int before = cluster.log.size();
-
-    assertThat(accepts(JoinTokenEvent.CREATE, ORDINARY)).isTrue();
-    assertThat(accepts(JoinTokenEvent.USE, ORDINARY)).isTrue();
-    assertThat(cluster.log).hasSize(before);
-
-    assertThat(accepts(JoinTokenEvent.REVOKE, ORDINARY)).isTrue();
-    assertThat(cluster.image.level(Feature.SECURITY_VERSION)).isEqualTo(2);
-  }
-
-  @Test
-  void nothingIsRecordedWhileBrokerOfEarlierReleaseIsRegistered() {
-    cluster.registerAs(
-        4, new UUID(4, 4), TestCluster.featuresWithout(Feature.SECURITY_VERSION.featureName()));
-    int before = cluster.log.size();
-
-    assertThat(accepts(JoinTokenEvent.USE, ORDINARY)).isTrue();
-    assertThat(accepts(JoinTokenEvent.USE, TWICE)).isFalse();
-    assertThat(accepts(JoinTokenEvent.REVOKE, ORDINARY)).isFalse();
-    assertThat(cluster.log).hasSize(before);
   }
 
   @Test

@@ -2,12 +2,9 @@ package io.dure.controller.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.FeatureRange;
-import io.dure.config.Feature;
 import io.dure.controller.TestCluster;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
-import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.QuotaEntity;
 import io.dure.metadata.format.MetadataCodec;
 import io.dure.security.Acl;
@@ -24,7 +21,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Tests the commands that change ACLs, credentials and quotas. */
@@ -86,100 +82,6 @@ class SecurityCommandsTest {
   private boolean hasNewKinds() {
     return cluster.log.stream()
         .anyMatch(record -> MetadataCodec.encode(record)[0] >= FIRST_NEW_KIND);
-  }
-
-  @Test
-  void earlierReleasesCanReadLogUntilFirstAcl() {
-    cluster.create("a", 3, 3);
-    cluster.takeOver(2);
-    cluster.advanceTime(5_000, 1, 2, 3);
-    cluster.execute(delete(AclFilter.ALL));
-    cluster.execute(quota("producer_byte_rate", Optional.of(5.0), true));
-    alter(remove("ann", ScramMechanism.SHA_256));
-
-    assertThat(hasNewKinds()).isFalse();
-    assertThat(cluster.image.features()).doesNotContainKey(FEATURE);
-    cluster.registerAs(4, new UUID(4, 4), TestCluster.featuresWithout(FEATURE));
-    assertThat(cluster.rejections).isEmpty();
-  }
-
-  @Test
-  void firstAclRaisesLevelAndRejectsEarlierReleases() {
-    int before = cluster.log.size();
-
-    assertThat(cluster.execute(create(acl("a")))).isEqualTo(new CommandResult.SecurityChanged());
-
-    assertThat(cluster.log.subList(before, cluster.log.size()))
-        .containsExactly(
-            new MetadataRecord.FeatureLevelSet(FEATURE, 1),
-            new MetadataRecord.AclCreated(acl("a")));
-    assertThat(cluster.batchSizes.getLast()).isEqualTo(2);
-    cluster.execute(create(acl("b")));
-    assertThat(cluster.batchSizes.getLast()).isEqualTo(1);
-
-    cluster.registerAs(4, new UUID(4, 4), TestCluster.featuresWithout(FEATURE));
-    assertThat(cluster.rejections.getFirst().reason())
-        .contains("level 1 of dure.security.version", "broker 4 at 127.0.0.1:9096")
-        .contains("start it with the same release as the other brokers")
-        .doesNotContain("downgrade");
-  }
-
-  @Test
-  void offlineBrokerOfEarlierReleaseBlocksSecurityChanges() {
-    cluster.registerAs(4, new UUID(4, 4), TestCluster.featuresWithout(FEATURE));
-    cluster.disconnect(4);
-    int before = cluster.log.size();
-
-    for (Command command :
-        List.of(
-            create(acl("a")),
-            quota("producer_byte_rate", Optional.of(5.0), false),
-            new Command.AlterCredentials(List.of(set("ann", ScramMechanism.SHA_256, 4_096))))) {
-      CommandResult.Result rejection = rejection(cluster.execute(command));
-      assertThat(rejection.error()).isEqualTo(WireError.UNSUPPORTED_VERSION);
-      assertThat(rejection.message().orElseThrow())
-          .contains("Broker 4 at 127.0.0.1:9096", "./dure broker remove 4");
-    }
-    assertThat(cluster.log).hasSize(before);
-
-    cluster.execute(new Command.UnregisterBroker(TestCluster.node(4)));
-    assertThat(cluster.execute(create(acl("a")))).isEqualTo(new CommandResult.SecurityChanged());
-  }
-
-  @Test
-  void aclForNetworkNeedsLevelTwoOnEveryBroker() {
-    Acl any = acl("a");
-    var network =
-        new Acl(
-            any.resource(), any.principal(), "10.0.0.0/8", any.operation(), PermissionType.DENY);
-    var features = new ArrayList<>(TestCluster.featuresWithout(FEATURE));
-    features.add(new FeatureRange(FEATURE, 0, 1));
-    cluster.registerAs(4, new UUID(4, 4), features);
-    cluster.disconnect(4);
-
-    assertThat(cluster.execute(create(any))).isEqualTo(new CommandResult.SecurityChanged());
-    assertThat(rejection(cluster.execute(create(network))).message().orElseThrow())
-        .contains("Broker 4", "ACLs for networks");
-    assertThat(cluster.image.level(Feature.SECURITY_VERSION)).isEqualTo(1);
-
-    cluster.execute(new Command.UnregisterBroker(TestCluster.node(4)));
-    assertThat(cluster.execute(create(network))).isEqualTo(new CommandResult.SecurityChanged());
-    cluster.execute(create(acl("b")));
-    assertThat(cluster.image.level(Feature.SECURITY_VERSION)).isEqualTo(2);
-  }
-
-  @Test
-  void securityLevelCannotBeDowngraded() {
-    cluster.execute(create(acl("a")));
-    cluster.execute(delete(AclFilter.ALL));
-
-    var down =
-        new Command.UpdateFeatures(List.of(new Command.FeatureUpdate(FEATURE, 0, true)), false);
-    var result = (CommandResult.FeaturesUpdated) cluster.execute(down);
-
-    assertThat(result.features().getFirst().message().orElseThrow())
-        .contains("cannot be downgraded");
-    assertThat(cluster.image.level(Feature.SECURITY_VERSION)).isEqualTo(1);
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.dure.controller.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
-import io.dure.config.Feature;
 import io.dure.controller.Controller;
 import io.dure.controller.TestCluster;
 import io.dure.controller.api.Command;
@@ -12,7 +11,6 @@ import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.api.ControllerSettings;
 import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.StorageNames;
 import io.dure.metadata.TopicImage;
 import io.dure.security.Acl;
@@ -178,25 +176,6 @@ class DeletedTopicsTest {
     delete("t");
 
     assertThat(cluster.image.topics()).isEmpty();
-  }
-
-  @Test
-  void upgradedClusterErasesTopicsUntilTheLevelIsRaised() {
-    String feature = Feature.RESTORE_VERSION.featureName();
-    cluster.configure(new MetadataRecord.FeatureLevelSet(feature, 0));
-    cluster.create("t", 1, 3);
-
-    assertThat(set("t", "deletion.protection", "true").message().orElseThrow())
-        .contains(feature + "=1");
-    delete("t");
-    assertThat(cluster.image.topics()).isEmpty();
-    assertThat(cluster.image.level(Feature.RESTORE_VERSION)).isZero();
-
-    cluster.execute(
-        new Command.UpdateFeatures(List.of(new Command.FeatureUpdate(feature, 1, false)), false));
-    cluster.create("t", 1, 3);
-    delete("t");
-    assertThat(deletedNames()).containsExactly("t");
   }
 
   @Test

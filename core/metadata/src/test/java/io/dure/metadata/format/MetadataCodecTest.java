@@ -233,11 +233,12 @@ class MetadataCodecTest {
   }
 
   @Test
-  void recordTypesAddedAfterFirstReleaseRequireFeatureLevel() {
-    Set<Integer> first =
-        Set.of(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 30, 31, 32, 33, 34, 40);
+  void recordTypesThatThePreviousReleaseLacksRequireAFeatureLevel() {
+    int lastTypeOfPreviousRelease = 72;
+
     assertThat(ONE_OF_EACH)
-        .filteredOn(record -> !first.contains(Byte.toUnsignedInt(MetadataCodec.encode(record)[0])))
+        .filteredOn(
+            it -> Byte.toUnsignedInt(MetadataCodec.encode(it)[0]) > lastTypeOfPreviousRelease)
         .isNotEmpty()
         .noneMatch(record -> record.requiredLevel().isReached(ClusterImage.EMPTY));
   }

@@ -2,6 +2,8 @@ package io.dure.runtime.metadata;
 
 import io.dure.base.Check;
 import io.dure.base.NodeId;
+import io.dure.config.ConfigException;
+import io.dure.config.Feature;
 import io.dure.controller.Controller;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
@@ -10,6 +12,7 @@ import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.api.ControllerSettings;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.Migration;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.peer.PeerMessage;
@@ -25,6 +28,7 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -88,6 +92,7 @@ public final class ControllerHost {
   private final ArrayDeque<ControllerEvent> events = new ArrayDeque<>();
   private final ArrayDeque<DeferredAudit> audits = new ArrayDeque<>();
   private volatile BiConsumer<String, List<String>> audit = (_, _) -> {};
+  private volatile BooleanSupplier hasEarlierPeer = () -> false;
   private boolean stepping;
   private boolean resumeScheduled;
   private boolean active;
@@ -110,11 +115,31 @@ public final class ControllerHost {
     audit = receiver;
   }
 
+  /**
+   * Sets the check for running peers of an earlier release. A node with such a peer stops instead
+   * of migrating the cluster, which only the operator may finalize while it runs.
+   */
+  public void setEarlierPeerCheck(BooleanSupplier check) {
+    hasEarlierPeer = check;
+  }
+
   public boolean isActive() {
     return active;
   }
 
   void activate(int epoch, ClusterImage image, List<NodeId> voters, UUID newClusterId) {
+    if (Migration.isRequired(image)) {
+      if (hasEarlierPeer.getAsBoolean()) {
+        String reason = Migration.rejection(image);
+        context.fatal().stop(reason, new ConfigException(reason));
+        return;
+      }
+      LOG.info(
+          "raising dure.version from {} to {}, which enables all features of release 0.4.0; no"
+              + " earlier release can run this cluster afterward",
+          image.level(Feature.DURE_VERSION),
+          Feature.LOWEST_DURE_VERSION);
+    }
     active = true;
     committed = image.endOffset();
     LOG.info("broker {} became the controller in epoch {}", context.settings().self(), epoch);

@@ -30,7 +30,6 @@ import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.MetadataView;
 import io.dure.runtime.peer.PeerMessage;
-import io.dure.runtime.settings.LogSettingsFactory;
 import io.dure.runtime.states.UnreadableFileRewrite;
 import io.dure.runtime.storage.PartitionDirectories;
 import java.util.ArrayDeque;
@@ -98,15 +97,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
     PartitionLog log = stored.opened().log();
     this.published = new PublishedMetadata(context, stored.snapshot());
     this.committed =
-        new CommittedMetadata(
-            context,
-            published,
-            previousIncarnations,
-            this::on,
-            image -> {
-              log.settings(LogSettingsFactory.withFormatsOf(image, log.settings()));
-              onPublished.accept(image);
-            });
+        new CommittedMetadata(context, published, previousIncarnations, this::on, onPublished);
     this.completeness = new CompletenessReporter(stored.opened());
     previousIncarnations.onSnapshot(stored.snapshot());
     this.rememberedVoters = image().voters();

@@ -12,7 +12,6 @@ import io.dure.log.index.LogFiles;
 import io.dure.log.segment.TimedOffset;
 import io.dure.log.settings.LogSettings;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.RecoveredMirrors;
@@ -230,9 +229,7 @@ public final class MetadataRecovery {
     for (TopicImage topic : image.topics()) {
       for (PartitionImage partition : topic.partitions()) {
         if (partition.epoch() >= 0) {
-          if (partition.replicas().size() == 2
-              && !topic.internal()
-              && FeatureLevel.RELEASE_0_4.isReached(image)) {
+          if (partition.replicas().size() == 2 && !topic.internal()) {
             requireBothResponses(partition, records);
           }
           skipEpochs(partition, records);

@@ -227,14 +227,12 @@ final class AssignedReplicas {
   private LogSettings settingsOf(TopicImage topic) {
     NodeSettings node = context.settings();
     TopicSettings effective = TopicSettings.effective(topic, image, node.self(), node.started());
-    return LogSettingsFactory.withFormatsOf(
-        image,
-        LogSettingsFactory.topic(
-            effective,
-            topic.internal(),
-            effective(
-                CoordinatorKeys.PRODUCER_ID_EXPIRATION_MS,
-                node.get(CoordinatorKeys.PRODUCER_ID_EXPIRATION_MS))));
+    return LogSettingsFactory.topic(
+        effective,
+        topic.internal(),
+        effective(
+            CoordinatorKeys.PRODUCER_ID_EXPIRATION_MS,
+            node.get(CoordinatorKeys.PRODUCER_ID_EXPIRATION_MS)));
   }
 
   /**

@@ -7,7 +7,6 @@ import io.dure.base.PartitionId;
 import io.dure.config.StorageKeys;
 import io.dure.log.format.TxnMarker;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.replication.ReplicaSettings;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.MetadataView;
@@ -87,7 +86,6 @@ public final class LoopReplicas {
             context.memory(),
             context.clock(),
             loops,
-            () -> FeatureLevel.RELEASE_0_4.isReached(image()),
             () ->
                 hosts().stream().filter(h -> !h.isClosed()).map(h -> h.log().evictableProducers()));
     this.producerAdmission = new ProducerAdmission(producerMemory, () -> hosts().size());

@@ -1,24 +1,15 @@
 package io.dure.runtime.settings;
 
-import io.dure.config.Feature;
 import io.dure.config.TopicKeys;
 import io.dure.log.settings.CompactionSettings;
 import io.dure.log.settings.LogSettings;
 import io.dure.log.settings.Retention;
-import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.TopicSettings;
 import java.util.List;
 
 /** Derives log settings from topic and node settings. */
 public final class LogSettingsFactory {
   private LogSettingsFactory() {}
-
-  /** Returns the settings with the file formats that the cluster's storage version allows. */
-  public static LogSettings withFormatsOf(ClusterImage image, LogSettings settings) {
-    return settings.withFormats(
-        image.level(Feature.STORAGE_VERSION) >= 1, FeatureLevel.RELEASE_0_4.isReached(image));
-  }
 
   /**
    * Returns the log settings of a topic.
@@ -39,8 +30,6 @@ public final class LogSettingsFactory {
         topic.get(TopicKeys.TIMESTAMP_TYPE).equals("LogAppendTime"),
         topic.get(TopicKeys.PREALLOCATE),
         topic.acknowledgesUnflushed(internal),
-        LogSettings.DEFAULT.recordsEpochs(),
-        LogSettings.DEFAULT.recordsTimestamps(),
         policies.contains("delete")
             ? new Retention(
                 topic.get(TopicKeys.RETENTION_MS),

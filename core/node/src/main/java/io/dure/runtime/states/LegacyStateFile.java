@@ -1,7 +1,6 @@
 package io.dure.runtime.states;
 
 import io.dure.base.Disk;
-import io.dure.base.DiskFile;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -13,26 +12,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * Reads and writes version 1 of {@code replica-states}, for clusters whose {@code
- * dure.storage.version} is 0. The file is a sequence of rows with the fields of a replica's state.
- * Other entries use reserved partition indexes. Earlier releases retain such rows if they are
- * notes, and drop them if they are deletions.
+ * Reads version 1 of {@code replica-states}, which clusters with {@code dure.storage.version} 0
+ * have written. The file is a sequence of rows with the fields of a replica's state. Other entries
+ * use reserved partition indexes.
  */
-final class LegacyStateFile implements StateFile {
+final class LegacyStateFile {
   private static final int ROW_BYTES = 36;
   private static final int CHECKED_BYTES = ROW_BYTES - 4;
   private static final int SECTOR_BYTES = 512;
-  private static final int SPARE_ROWS = 4096;
-  private static final UUID NO_ID = new UUID(0, 0);
 
-  // Values of the vote field.
-  private static final int NO_VOTE = -1;
+  /** In the vote field. */
   private static final int DELETED = -2;
-  private static final int NOTE = -3;
 
   // Values of the index field. Any other negative index N holds the durable end of partition ~N.
   private static final int STARTED = Integer.MIN_VALUE;
@@ -47,35 +40,19 @@ final class LegacyStateFile implements StateFile {
   private static final int WRITE_END = Integer.MIN_VALUE + 4;
 
   private record Row(UUID id, int index, int epoch, int joinedEpoch, int vote) {
-    Row(PartitionId partition, int epoch, int joinedEpoch, int vote) {
-      this(partition.topic().value(), partition.index(), epoch, joinedEpoch, vote);
-    }
-
-    static Row note(UUID id, int index, long offset) {
-      return new Row(id, index, (int) (offset >>> 32), (int) offset, NOTE);
-    }
-
     long offset() {
       return ((long) epoch << 32) | (joinedEpoch & 0xFFFF_FFFFL);
     }
   }
 
-  private final Disk disk;
-  private final AppendFile file;
-
-  private LegacyStateFile(Disk disk) {
-    this.disk = disk;
-    this.file = new AppendFile(disk, NAME);
-  }
-
-  // ---- reading ----
+  private LegacyStateFile() {}
 
   /**
    * Reads all entries. The file ends with zeros, or within the last write if a power loss tore it.
    * Any other invalid row is corrupt and is skipped.
    */
-  static Contents read(Disk disk) {
-    ByteBuffer bytes = AppendFile.contents(disk, NAME);
+  static StateFile.Contents read(Disk disk) {
+    ByteBuffer bytes = AppendFile.contents(disk, StateFile.NAME);
     int sealedEnd =
         row(bytes, 0)
             .filter(row -> row.index == SEAL)
@@ -93,7 +70,7 @@ final class LegacyStateFile implements StateFile {
       damaged |= row.isEmpty();
       row.flatMap(LegacyStateFile::entry).ifPresent(entries::add);
     }
-    return new Contents(entries, damaged || at < durableEnd, new LegacyStateFile(disk));
+    return new StateFile.Contents(entries, damaged || at < durableEnd, new StateFile(disk, 0));
   }
 
   /**
@@ -155,71 +132,6 @@ final class LegacyStateFile implements StateFile {
       return new StateEntry.Quorum(new QuorumState(row.epoch, row.joinedEpoch, vote));
     }
     return new StateEntry.Replica(partition, new ReplicaState(row.epoch, row.joinedEpoch));
-  }
-
-  // ---- writing ----
-
-  @Override
-  public void rewrite(List<StateEntry> snapshot) {
-    List<Row> rows = rowsOfWrite(snapshot, 0);
-    rows.addFirst(new Row(NO_ID, SEAL, rows.size(), 0, DELETED));
-    file.replace(encode(rows));
-    disk.flushDirectory("");
-  }
-
-  @Override
-  public List<DiskFile> append(List<StateEntry> entries) {
-    return List.of(file.append(encode(rowsOfWrite(entries, file.end()))));
-  }
-
-  @Override
-  public boolean needsRewrite(int liveEntries) {
-    return file.end() / ROW_BYTES > 4L * liveEntries + SPARE_ROWS;
-  }
-
-  @Override
-  public void close() {
-    file.close();
-  }
-
-  private static List<Row> rowsOfWrite(List<StateEntry> entries, int start) {
-    List<Row> rows = new ArrayList<>();
-    entries.stream().flatMap(LegacyStateFile::rows).forEach(rows::add);
-    rows.add(new Row(NO_ID, WRITE_END, start, 0, DELETED));
-    return rows;
-  }
-
-  private static Stream<Row> rows(StateEntry entry) {
-    return switch (entry) {
-      case StateEntry.Replica(PartitionId partition, ReplicaState state) ->
-          Stream.of(new Row(partition, state.epoch(), state.joinedEpoch(), NO_VOTE));
-      case StateEntry.Quorum(QuorumState state) -> {
-        int vote = state.votedFor().map(NodeId::value).orElse(NO_VOTE);
-        yield Stream.of(new Row(PartitionId.METADATA, state.epoch(), state.joinedEpoch(), vote));
-      }
-      case StateEntry.DurableEnd(PartitionId partition, long end) ->
-          Stream.of(Row.note(partition.topic().value(), ~partition.index(), end));
-      case StateEntry.Removed(PartitionId partition) ->
-          Stream.of(
-              new Row(partition, -1, -1, DELETED),
-              new Row(partition.topic().value(), ~partition.index(), -1, -1, DELETED));
-      case StateEntry.Started it -> Stream.of(new Row(it.process(), STARTED, it.number(), 0, NOTE));
-      case StateEntry.Closed it -> Stream.of(Row.note(it.process(), CLOSED, 0));
-      case StateEntry.Registered it -> Stream.of(Row.note(NO_ID, REGISTERED, it.offset()));
-      case StateEntry.InDoubt it ->
-          Stream.of(new Row(NO_ID, IN_DOUBT, 0, 0, it.value() ? NOTE : DELETED));
-    };
-  }
-
-  private static ByteBuffer encode(List<Row> rows) {
-    ByteBuffer out = ByteBuffer.allocate(rows.size() * ROW_BYTES);
-    for (Row row : rows) {
-      int start = out.position();
-      out.putLong(row.id.getMostSignificantBits()).putLong(row.id.getLeastSignificantBits());
-      out.putInt(row.index).putInt(row.epoch).putInt(row.joinedEpoch).putInt(row.vote);
-      out.putInt(crc(out, start));
-    }
-    return out.flip();
   }
 
   private static int crc(ByteBuffer bytes, int start) {

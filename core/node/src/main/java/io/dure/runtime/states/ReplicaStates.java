@@ -44,7 +44,7 @@ public final class ReplicaStates {
     this.flushes = flushes;
     this.process = starting.map(NodeSettings::process);
     this.stoppedCleanly = recovered.stoppedCleanly();
-    this.writer = new StateWriter(disk, flushes, recovered.table(), recovered.file());
+    this.writer = new StateWriter(flushes, recovered.table(), recovered.file());
   }
 
   /** Opens the file in the data directory of a stopped node, to repair it. */
@@ -194,21 +194,6 @@ public final class ReplicaStates {
         },
         owner,
         done);
-  }
-
-  // ---- file format ----
-
-  /**
-   * Converts the file to version 2, which earlier releases cannot read. The conversion is
-   * irreversible.
-   */
-  public void upgrade() {
-    writer.upgrade();
-  }
-
-  /** Returns true if {@link #upgrade} was called in this process. */
-  public boolean isUpgradeRequested() {
-    return writer.isUpgradeRequested();
   }
 
   // ---- shutdown ----

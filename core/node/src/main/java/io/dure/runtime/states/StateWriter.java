@@ -1,6 +1,5 @@
 package io.dure.runtime.states;
 
-import io.dure.base.Disk;
 import io.dure.base.DiskFile;
 import io.dure.runtime.loop.FlushQueue;
 import java.util.ArrayList;
@@ -17,7 +16,6 @@ import java.util.function.Function;
 final class StateWriter {
   private record Change(List<StateEntry> entries, Executor owner, Runnable done) {}
 
-  private final Disk disk;
   private final FlushQueue flushes;
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -30,18 +28,15 @@ final class StateWriter {
 
   // Accessed only by the write in progress.
   private final AtomicInteger unfinishedTasks = new AtomicInteger();
-  private StateFile file;
+  private final StateFile file;
   private List<Change> writing = List.of();
-
-  private volatile boolean upgradeRequested;
 
   /**
    * Creates the writer.
    *
    * @param file a file with the content of {@code table}
    */
-  StateWriter(Disk disk, FlushQueue flushes, StateTable table, StateFile file) {
-    this.disk = disk;
+  StateWriter(FlushQueue flushes, StateTable table, StateFile file) {
     this.flushes = flushes;
     this.table = table;
     this.file = file;
@@ -80,16 +75,6 @@ final class StateWriter {
     submit(this::writeWaiting);
   }
 
-  /** Converts the file to version 2, unless it already uses that version. */
-  void upgrade() {
-    upgradeRequested = true;
-    write(_ -> List.of(), Runnable::run, () -> {});
-  }
-
-  boolean isUpgradeRequested() {
-    return upgradeRequested;
-  }
-
   private void submit(Runnable task) {
     unfinishedTasks.incrementAndGet();
     flushes.submitFirst(
@@ -103,21 +88,16 @@ final class StateWriter {
   }
 
   private void writeWaiting() {
-    boolean migrate = upgradeRequested && !(file instanceof MirroredStateFile);
     boolean rewrite;
     List<StateEntry> snapshot;
     lock.lock();
     try {
       writing = waiting;
       waiting = new ArrayList<>();
-      rewrite = migrate || file.needsRewrite(table.size());
+      rewrite = file.needsRewrite(table.size());
       snapshot = rewrite ? table.snapshot() : List.of();
     } finally {
       lock.unlock();
-    }
-    if (migrate) {
-      file.close();
-      file = new MirroredStateFile(disk, 0);
     }
     if (rewrite) {
       file.rewrite(snapshot);

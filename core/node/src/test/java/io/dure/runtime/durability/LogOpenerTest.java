@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.DiskException;
-import io.dure.base.Modified;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.log.PartitionLog;
@@ -38,8 +37,7 @@ class LogOpenerTest {
 
   private final SimDisk disk = new SimDisk(new SimRng(1));
   private final ManualFlushes flushes = new ManualFlushes();
-  private LogSettings settings =
-      Modified.of(LogSettings.DEFAULT).with(LogSettings::recordsEpochs, true).get();
+  private final LogSettings settings = LogSettings.DEFAULT;
 
   /** Opens the log as a new process does after a power failure. */
   private OpenedLog restart(ReplicaState stored) {
@@ -90,8 +88,9 @@ class LogOpenerTest {
 
   @Test
   void epochWithoutChecksumIsNotReported() {
-    settings = Modified.of(settings).with(LogSettings::recordsEpochs, false).get();
     logWithOneFlushedRecord();
+    disk.delete(DIRECTORY + "/leader-epochs"); // as in a log of storage version 0
+    disk.flushDirectory(DIRECTORY);
     disk.flipBit(DIRECTORY + "/00000000000000000000.log", 15, 1);
 
     OpenedLog opened = restart(new ReplicaState(EPOCH, EPOCH));

@@ -110,19 +110,6 @@ class ReplicaStatesTest {
     }
   }
 
-  @Test
-  void fileSizeIsBounded() {
-    SimDisk disk = new SimDisk(new SimRng(5));
-    ReplicaStates states = ReplicaStates.open(disk, flushes);
-    for (int i = 0; i < 50_000; i++) {
-      states.persist(partition(i % 10), new ReplicaState(i, i), DIRECT, () -> {});
-      flushes.runAll();
-    }
-
-    assertThat(disk.contents("replica-states").length).isLessThan(400_000);
-    assertThat(states.of(partition(9))).isEqualTo(new ReplicaState(49_999, 49_999));
-  }
-
   private static PartitionId partition(int index) {
     return new PartitionId(new TopicId(new UUID(1, 2)), index);
   }

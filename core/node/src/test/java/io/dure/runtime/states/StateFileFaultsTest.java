@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +37,7 @@ class StateFileFaultsTest {
   private static final Executor DIRECT = Runnable::run;
   private static final NodeId SELF = new NodeId(1);
   private static final String FIRST = StateFile.NAME;
-  private static final String SECOND = MirroredStateFile.COPY_NAME;
+  private static final String SECOND = StateFile.COPY_NAME;
   private static final int SECTOR = StateSector.BYTES;
 
   /** Large enough that a write of all partitions spans several sectors. */
@@ -51,11 +52,11 @@ class StateFileFaultsTest {
   private int acknowledgedEpoch;
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void everyEntryTypeSurvivesAppendAndSnapshot(boolean upgraded) {
+  @ValueSource(ints = {1, 2})
+  void everyEntryTypeSurvivesAppendAndSnapshot(int version) {
     var vote = new QuorumState(7, 6, Optional.of(new NodeId(0)));
     ReplicaState withoutEnd = new ReplicaState(9, 8).withLostTail();
-    ReplicaStates states = start(upgraded);
+    ReplicaStates states = start();
     states.persist(partition(0), new ReplicaState(3, 2), DIRECT, () -> {});
     states.markIncomplete(new UUID(5, 5), DIRECT, () -> {});
     states.persist(partition(1), withoutEnd, 5L << 32 | 0x8000_0001L, DIRECT, () -> {});
@@ -64,6 +65,11 @@ class StateFileFaultsTest {
     states.persist(vote, 11, DIRECT, () -> {});
     states.registered(new Incarnation(13), DIRECT);
     flushes.runAll();
+    if (version == 1) {
+      List<StateEntry> entries = StateFile.read(disk).entries();
+      disk = new SimDisk(new SimRng(2));
+      new Version1States(disk, entries);
+    }
 
     for (int restarts = 0; restarts < 2; restarts++) {
       disk.crash();
@@ -77,7 +83,7 @@ class StateFileFaultsTest {
       assertThat(again.minEnd(PartitionId.METADATA)).isEqualTo(11);
       assertThat(again.isInDoubt()).isTrue();
       assertThat(again.directoryHistory()).isEqualTo(states.directoryHistory());
-      assertThat(disk.exists(SECOND)).isEqualTo(upgraded);
+      assertThat(disk.exists(SECOND)).isTrue();
     }
   }
 
@@ -92,7 +98,7 @@ class StateFileFaultsTest {
   }
 
   private void assertEveryFaultIsRepaired(String file) {
-    writeHistory(true);
+    writeHistory();
     disk.crash();
     DiskCopy intact = disk.copy();
 
@@ -100,42 +106,46 @@ class StateFileFaultsTest {
         .forEach((name, fault) -> {
           disk.restore(intact);
           fault.accept(disk);
-          assertComplete(start(false), name);
+          assertComplete(start(), name);
           disk.crash();
           disk.lose(file.equals(FIRST) ? SECOND : FIRST);
-          assertComplete(start(false), name + ", then the other copy is deleted");
+          assertComplete(start(), name + ", then the other copy is deleted");
         });
   }
 
   @Test
   void damageToBothCopiesMakesReplicasIncomplete() {
-    writeHistory(true);
+    writeHistory();
     disk.crash();
     disk.overwrite(FIRST, SECTOR, new byte[SECTOR]);
     disk.lose(SECOND);
 
-    assertThat(start(false).isInDoubt()).isTrue();
+    assertThat(start().isInDoubt()).isTrue();
   }
 
   @Test
   void outdatedCopyDoesNotReplaceDamagedCopy() {
-    writeHistory(true);
+    writeHistory();
     disk.crash();
     disk.overwrite(FIRST, SECTOR, new byte[SECTOR]);
     disk.truncate(SECOND, SECTOR);
 
-    assertThat(start(false).isInDoubt()).isTrue();
+    assertThat(start().isInDoubt()).isTrue();
   }
 
   /** In version 2, the fault affects the only remaining copy. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void everyLostEntryIsDetectedAfterCleanShutdown(int version) {
-    boolean upgraded = version == 2;
-    writeHistory(upgraded).close(DIRECT, () -> {});
-    flushes.runAll();
-    disk.crash();
-    if (upgraded) {
+    if (version == 1) {
+      var process = new UUID(7, 0);
+      writeVersion1().append(List.of(new StateEntry.Closed(process)));
+      CleanShutdownMarker.of(process, disk, false).write(disk);
+      disk.crash();
+    } else {
+      writeHistory().close(DIRECT, () -> {});
+      flushes.runAll();
+      disk.crash();
       disk.lose(SECOND);
     }
     DiskCopy before = disk.copy();
@@ -144,7 +154,7 @@ class StateFileFaultsTest {
         .forEach((name, fault) -> {
           disk.restore(before);
           fault.accept(disk);
-          ReplicaStates states = start(false);
+          ReplicaStates states = start();
           if (!states.isInDoubt()) {
             assertComplete(states, name);
           }
@@ -153,22 +163,22 @@ class StateFileFaultsTest {
 
   @Test
   void gapBeforeLaterWriteIsDamageInVersion1() {
-    writeHistory(false);
+    writeVersion1();
     disk.crash();
     disk.overwrite(FIRST, SECTOR, new byte[SECTOR]);
 
-    assertThat(start(false).isInDoubt()).isTrue();
+    assertThat(start().isInDoubt()).isTrue();
   }
 
   @Test
   void deletedFileIsDamageInVersion1() {
-    writeHistory(false);
+    writeVersion1();
     disk.createDirectory(PartitionDirectories.METADATA);
     disk.flushDirectory("");
     disk.crash();
     disk.lose(FIRST);
 
-    ReplicaStates states = start(false);
+    ReplicaStates states = start();
 
     assertThat(states.isInDoubt()).isTrue();
     assertThat(states.stoppedCleanly()).isFalse();
@@ -184,18 +194,19 @@ class StateFileFaultsTest {
       var rng = new SimRng(seed);
       disk = new SimDisk(rng.split());
       acknowledgedEpoch = -1;
+      if (seed % 2 == 0) {
+        writeVersion1();
+        acknowledgedEpoch = LAST_EPOCH;
+      }
       for (int process = 0; process < 8; process++) {
         disk.failFlushAfter(rng.below(20));
         try {
-          ReplicaStates states = start(false);
+          ReplicaStates states = start();
           assertThat(states.isInDoubt()).as("seed %d", seed).isFalse();
           assertThat(states.of(partition(PARTITIONS - 1)).epoch())
               .as("seed %d", seed)
               .isGreaterThanOrEqualTo(acknowledgedEpoch);
           joinEpoch(states, acknowledgedEpoch + 1);
-          if (rng.below(4) == 0) {
-            states.upgrade();
-          }
           joinEpoch(states, acknowledgedEpoch + 1);
           states.close(DIRECT, () -> {});
           flushes.runAll();
@@ -208,34 +219,39 @@ class StateFileFaultsTest {
   }
 
   @Test
-  void version2IsRewrittenBeforeItGrowsLarge() {
-    ReplicaStates states = start(true);
+  void fileIsRewrittenBeforeItGrowsLarge() {
+    ReplicaStates states = start();
     for (int epoch = 0; epoch < 3_000; epoch++) {
       joinEpoch(states, epoch);
     }
     disk.crash();
 
     assertThat(disk.contents(FIRST).length).isLessThan(1_200_000);
-    assertThat(start(false).of(partition(0)).epoch()).isEqualTo(2_999);
+    assertThat(start().of(partition(0)).epoch()).isEqualTo(2_999);
   }
 
-  private ReplicaStates start(boolean upgrade) {
-    ReplicaStates states =
-        ReplicaStates.open(
-            disk,
-            flushes,
-            TestNodeSettings.of(
-                SELF, new UUID(7, ++processes), new Endpoint("n", 1), List.of(SELF)));
-    if (upgrade) {
+  private ReplicaStates start() {
+    return ReplicaStates.open(
+        disk,
+        flushes,
+        TestNodeSettings.of(SELF, new UUID(7, ++processes), new Endpoint("n", 1), List.of(SELF)));
+  }
+
+  private Version1States writeVersion1() {
+    var file = new Version1States(disk, List.of(new StateEntry.Started(new UUID(7, 0), 1)));
+    for (int epoch = 0; epoch <= LAST_EPOCH; epoch++) {
       earlier.add(disk.copy());
-      states.upgrade();
-      flushes.runAll();
+      var state = new ReplicaState(epoch, epoch);
+      file.append(
+          IntStream.range(0, PARTITIONS)
+              .<StateEntry>mapToObj(it -> new StateEntry.Replica(partition(it), state))
+              .toList());
     }
-    return states;
+    return file;
   }
 
-  private ReplicaStates writeHistory(boolean upgraded) {
-    ReplicaStates states = start(upgraded);
+  private ReplicaStates writeHistory() {
+    ReplicaStates states = start();
     for (int epoch = 0; epoch <= LAST_EPOCH; epoch++) {
       earlier.add(disk.copy());
       joinEpoch(states, epoch);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
-import io.dure.base.Modified;
 import io.dure.base.Rng;
 import io.dure.log.FlushTicket;
 import io.dure.log.PartitionLog;
@@ -158,11 +157,7 @@ class AsyncFlushTest {
 
   @Test
   void flushThatIncludesAnotherFileNeedsAThread() {
-    PartitionLog log =
-        PartitionLog.open(
-            disk,
-            "t-0",
-            Modified.of(LogSettings.DEFAULT).with(LogSettings::recordsEpochs, true).get());
+    PartitionLog log = PartitionLog.open(disk, "t-0", LogSettings.DEFAULT);
     log.beginBuffering(cache);
     FlushTicket first = append(log, 0);
     first.run();

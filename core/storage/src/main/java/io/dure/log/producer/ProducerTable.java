@@ -45,11 +45,6 @@ public final class ProducerTable {
   private int peakSize;
   private long committed;
 
-  /**
-   * Whether the table comes from a snapshot with write times, which its own snapshots then keep.
-   */
-  private boolean hasStoredTimes;
-
   public int size() {
     return producers.size();
   }
@@ -479,14 +474,12 @@ public final class ProducerTable {
     clear();
     producers.putAll(other.producers);
     open.replaceBy(other.open);
-    hasStoredTimes = other.hasStoredTimes;
     times().start();
     onResized();
   }
 
   public byte[] encode() {
-    boolean withTimes = hasStoredTimes || tracker.storesWriteTimes();
-    return ProducerSnapshot.encode(producers, open, withTimes ? times().toWall() : List.of());
+    return ProducerSnapshot.encode(producers, open, times().toWall());
   }
 
   /**
@@ -494,8 +487,6 @@ public final class ProducerTable {
    * torn or corrupt.
    */
   public boolean decode(byte[] bytes) {
-    boolean isIntact = ProducerSnapshot.decode(bytes, producers, open);
-    hasStoredTimes = producers.values().stream().anyMatch(each -> each.loadedWallMs.isPresent());
-    return isIntact;
+    return ProducerSnapshot.decode(bytes, producers, open);
   }
 }

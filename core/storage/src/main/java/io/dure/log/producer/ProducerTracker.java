@@ -20,11 +20,6 @@ public interface ProducerTracker {
         }
 
         @Override
-        public boolean storesWriteTimes() {
-          return false;
-        }
-
-        @Override
         public void onEntries(int added) {}
       };
 
@@ -35,9 +30,6 @@ public interface ProducerTracker {
    * Returns the broker's time in milliseconds since 1970, or empty if this tracker has no clock.
    */
   OptionalLong wallMs();
-
-  /** Returns whether the feature level allows the times of the last writes in snapshots. */
-  boolean storesWriteTimes();
 
   /**
    * Called when a table's entry count changes; {@code added} is negative if entries were removed.
@@ -56,11 +48,6 @@ public interface ProducerTracker {
       @Override
       public OptionalLong wallMs() {
         return clocks.wallMs();
-      }
-
-      @Override
-      public boolean storesWriteTimes() {
-        return clocks.storesWriteTimes();
       }
 
       @Override

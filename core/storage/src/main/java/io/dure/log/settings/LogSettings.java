@@ -19,10 +19,6 @@ import io.dure.base.Check;
  * @param appendTime whether records use the log append time instead of the producer's timestamp
  * @param preallocate whether the full size of a new segment is preallocated
  * @param acknowledgesUnflushed whether a replica acknowledges records before flushing them
- * @param recordsEpochs whether the log may create its epoch file, which was added in storage
- *     version 1
- * @param recordsTimestamps whether recovery points may have the largest timestamps of closed
- *     segments, which were added in {@code dure.version} 3
  * @param retention the retention limits
  * @param compactionSettings the compaction settings
  */
@@ -38,8 +34,6 @@ public record LogSettings(
     boolean appendTime,
     boolean preallocate,
     boolean acknowledgesUnflushed,
-    boolean recordsEpochs,
-    boolean recordsTimestamps,
     Retention retention,
     CompactionSettings compactionSettings) {
   /** The initial size of a preallocated chunk of zeros. It doubles while a log keeps growing. */
@@ -60,8 +54,6 @@ public record LogSettings(
           false,
           false,
           false,
-          false,
-          false,
           Retention.FOREVER,
           CompactionSettings.OFF);
 
@@ -74,25 +66,5 @@ public record LogSettings(
     Check.that(checkpointBytes > 0, "checkpointBytes %d is not positive", checkpointBytes);
     Check.that(tailBytes >= 0, "tailBytes %d is negative", tailBytes);
     Check.that(producerExpiryMs > 0, "producerExpiryMs %d is not positive", producerExpiryMs);
-  }
-
-  /** Returns these settings with the file formats of a storage version. */
-  public LogSettings withFormats(boolean epochs, boolean timestamps) {
-    return new LogSettings(
-        segmentBytes,
-        segmentMs,
-        segmentJitterMs,
-        indexIntervalBytes,
-        indexBytes,
-        checkpointBytes,
-        tailBytes,
-        producerExpiryMs,
-        appendTime,
-        preallocate,
-        acknowledgesUnflushed,
-        epochs,
-        timestamps,
-        retention,
-        compactionSettings);
   }
 }

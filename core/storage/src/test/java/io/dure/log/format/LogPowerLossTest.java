@@ -16,6 +16,7 @@ import io.dure.sim.SimRng;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
@@ -282,7 +283,12 @@ class LogPowerLossTest {
       }
       assertThat(found.toByteArray()).isEqualTo(all.toByteArray());
       if (!startMoved) {
-        assertThat(log.producers().encode()).isEqualTo(producersOf(model).encode());
+        // Only a loaded table has write times, which end a snapshot and change its checksum.
+        byte[] expected = producersOf(model).encode();
+        int timesFrom = expected.length - Long.BYTES * producersOf(model).size();
+        assertThat(log.producers().encode())
+            .hasSameSizeAs(expected)
+            .containsSequence(Arrays.copyOfRange(expected, 6, timesFrom));
       }
       verifyAborted();
     }

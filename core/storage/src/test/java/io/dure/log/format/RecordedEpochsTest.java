@@ -28,8 +28,7 @@ class RecordedEpochsTest {
   private static final String DIRECTORY = "orders-0";
   private static final String SEGMENT = DIRECTORY + "/00000000000000000000.log";
   private static final String EPOCHS = DIRECTORY + "/leader-epochs";
-  private static final LogSettings SETTINGS =
-      Modified.of(LogSettings.DEFAULT).with(LogSettings::recordsEpochs, true).get();
+  private static final LogSettings SETTINGS = LogSettings.DEFAULT;
   private static final int BATCH_BYTES = LogFixture.batch(1, 100, 0).remaining();
 
   private static final int ADOPTED_EPOCH = 8;
@@ -244,6 +243,7 @@ class RecordedEpochsTest {
     reopen();
 
     assertThat(log.history().position()).isEqualTo(new LogPosition(3, 3));
+    append(3);
     assertThat(disk.contents(EPOCHS)).isEqualTo(written);
   }
 
@@ -264,18 +264,18 @@ class RecordedEpochsTest {
   }
 
   @Test
-  void epochFileIsCreatedAtVersionOneAndMaintainedFromThenOn() {
-    log.settings(LogSettings.DEFAULT);
+  void logWithoutAnEpochFileGetsOne() {
     appendAndFlush(2);
-    assertThat(disk.exists(EPOCHS)).isFalse();
-    log.settings(SETTINGS);
     appendAndFlush(2);
     log.close();
+    disk.delete(EPOCHS);
+    disk.flushDirectory(DIRECTORY);
 
     log =
         PartitionLog.open(
             LogFiles.standalone(disk, DIRECTORY), LogSettings.DEFAULT, 0, ADOPTED_EPOCH);
     appendAndFlush(3);
+    assertThat(disk.exists(EPOCHS)).isTrue();
     losePowerAfterSegmentFlush();
     reopen();
 

@@ -101,7 +101,7 @@ class OldDuplicateTest {
   void snapshotOfEarlierReleaseProvesOnlyItsKeptBatches() {
     append(0, 0, 10, 1);
     byte[] current = table.encode();
-    byte[] earlier = Arrays.copyOf(current, current.length - Integer.BYTES);
+    byte[] earlier = Arrays.copyOf(current, current.length - Integer.BYTES - Long.BYTES);
     var crc = new CRC32C();
     crc.update(earlier, 6, earlier.length - 6);
     ByteBuffer.wrap(earlier).putInt(2, (int) crc.getValue());

@@ -21,11 +21,12 @@ class ProducerExpiryTest {
   private final SimDisk disk = new SimDisk(new SimRng(1));
   private long wallMs = START_MS;
   private long nowMs;
-  private boolean storesTimes = true;
+  private boolean storesTimes;
   private int counted;
   private PartitionLog log = open();
 
   private PartitionLog open() {
+    storesTimes = true;
     nowMs = -7 * HOUR_MS; // each process has its own monotonic clock
     disk.setWallClock(() -> wallMs);
     PartitionLog opened = PartitionLog.open(disk, "t-0", LogSettings.DEFAULT);
@@ -40,12 +41,7 @@ class ProducerExpiryTest {
 
               @Override
               public OptionalLong wallMs() {
-                return OptionalLong.of(wallMs);
-              }
-
-              @Override
-              public boolean storesWriteTimes() {
-                return storesTimes;
+                return storesTimes ? OptionalLong.of(wallMs) : OptionalLong.empty();
               }
 
               @Override

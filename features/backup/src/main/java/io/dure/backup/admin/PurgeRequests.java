@@ -11,7 +11,6 @@ import io.dure.backup.store.Workers.Lane;
 import io.dure.base.StepException;
 import io.dure.base.TopicId;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.EarlierLocations;
@@ -79,7 +78,7 @@ record PurgeRequests(BackupServices services) {
     } else if (request.points().size() > PurgeFromBackup.MAX_POINTS) {
       return Optional.of("A request has at most " + PurgeFromBackup.MAX_POINTS + " points.");
     }
-    return FeatureLevel.RELEASE_0_3.rejection(services.image());
+    return Optional.empty();
   }
 
   private static long timeOf(String point) {

@@ -18,7 +18,6 @@ import io.dure.broker.request.ManualPermission;
 import io.dure.controller.state.TopicNames;
 import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.RestoreImage;
@@ -90,7 +89,7 @@ record RestoreRequests(BackupServices services, Downloads downloads) {
    */
   Async<RestoreBackup.Response> restore(RestoreBackup request, PointRef ref, Access access) {
     ClusterImage image = services.image();
-    RestoreOptions options = supported(request.options(), image);
+    RestoreOptions options = request.options();
     Set<String> existing =
         image.forClients().topics().stream()
             .filter(it -> !it.internal())
@@ -132,13 +131,6 @@ record RestoreRequests(BackupServices services, Downloads downloads) {
     return (validateOnly ? Async.DONE : services.change(begin)).map(_ -> response);
   }
 
-  /** Until the upgrade is finalized, a single topic is restored as in release 0.2.0. */
-  private static RestoreOptions supported(RestoreOptions options, ClusterImage image) {
-    return FeatureLevel.RELEASE_0_3.isReached(image) || options.withoutGroups().needsTags()
-        ? options
-        : options.withoutGroups();
-  }
-
   private static Optional<String> rejection(ClusterImage image, RestoreOptions options) {
     if (image.backup().runningRestore().isPresent()) {
       return Optional.of("Another restore is running. See: " + ProgramName.DURE + " backup status");
@@ -146,18 +138,9 @@ record RestoreRequests(BackupServices services, Downloads downloads) {
     if (options.settings().toString().length() > MAX_SETTINGS_CHARS) {
       return Optional.of("The settings are too long.");
     }
-    return FeatureLevel.RELEASE_0_2
-        .rejection(image)
-        .or(() ->
-            FeatureLevel.RELEASE_0_3
-                .rejection(image)
-                .filter(_ -> options.needsTags())
-                .map(
-                    it -> "Release 0.2.0 restores only the whole cluster or a single topic. " + it))
-        .or(() ->
-            RestoreSelection.selectedNames(options).stream()
-                .flatMap(it -> nameRejection(it).stream())
-                .findFirst());
+    return RestoreSelection.selectedNames(options).stream()
+        .flatMap(it -> nameRejection(it).stream())
+        .findFirst();
   }
 
   private static Optional<String> nameRejection(String name) {
@@ -231,7 +214,7 @@ record RestoreRequests(BackupServices services, Downloads downloads) {
   Async<FindRestoreGaps.Response> findGaps(FindRestoreGaps request, PointRef ref) {
     ClusterImage image = services.image();
     // Decrypting the users would delay every step.
-    RestoreOptions options = supported(request.options(), image).omittingUsers();
+    RestoreOptions options = request.options().omittingUsers();
     UUID id = services.newId();
     return services
         .work(
@@ -246,7 +229,6 @@ record RestoreRequests(BackupServices services, Downloads downloads) {
 
   Async<AcceptRestoreGaps.Response> acceptGaps(AcceptRestoreGaps request) {
     ClusterImage image = imageWith(request.id());
-    reject(FeatureLevel.RELEASE_0_3.rejection(image));
     PointRef ref = image.backup().restore().orElseThrow().from();
     return services
         .work(

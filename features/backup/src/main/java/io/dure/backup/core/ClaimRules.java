@@ -44,7 +44,6 @@ public final class ClaimRules {
    * @param hasDisappeared whether a location has no claim, although it has had one or holds remote
    *     records
    * @param restarts whether all partitions must begin new series
-   * @param keepsHistory whether every broker can store the {@link History} of a claim
    */
   public record Readings(
       Optional<BackupClaim> own,
@@ -55,8 +54,7 @@ public final class ClaimRules {
       long intervalMs,
       boolean hasDisappeared,
       boolean restarts,
-      boolean takesOver,
-      boolean keepsHistory) {}
+      boolean takesOver) {}
 
   public sealed interface Decision {}
 
@@ -150,14 +148,13 @@ public final class ClaimRules {
             .orElse(new ChunkSeries(sequence * SERIES_PER_CLAIM, 0)),
         in.addresses(),
         in.wallMs(),
-        Optional.of(history(in, sequence, stored)).filter(_ -> in.keepsHistory()));
+        Optional.of(history(in, sequence, stored)));
   }
 
   /**
    * Returns a claim again, once it has reached the store.
    *
    * @param retentionMs the longest startup value of {@code backup.retention.ms}, if it is known
-   * @param points empty if the metadata cannot store them yet
    */
   public static BackupClaim confirmed(
       BackupClaim claim, String url, Optional<Long> retentionMs, Optional<PointCount> points) {

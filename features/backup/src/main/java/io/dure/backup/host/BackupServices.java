@@ -25,14 +25,12 @@ import io.dure.config.TopicKeys;
 import io.dure.log.files.LoadNeeded;
 import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.BackupImage;
 import io.dure.metadata.backup.BackupRetention;
 import io.dure.metadata.backup.RemoteRange;
-import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.rpc.BackupRequest;
 import io.dure.rpc.BackupRequest.Step;
 import io.dure.rpc.PeerRequest.Outcome;
@@ -313,15 +311,8 @@ public record BackupServices(
    */
   public Async<Unit> setRange(PartitionId id, int epoch, RemoteRange next, Optional<UUID> claim) {
     return change(
-        new BackupChange.SetRange(id, epoch, next.withSpans(storable(next.spans())), claim),
+        new BackupChange.SetRange(id, epoch, next, claim),
         it -> it.remoteOf(id).version() >= next.version());
-  }
-
-  /** Returns these spans without the fields that the cluster cannot store yet. */
-  public List<Span> storable(List<Span> spans) {
-    return FeatureLevel.RELEASE_0_4.isReached(image())
-        ? spans
-        : spans.stream().map(it -> it.withMeasured(Optional.empty()).withoutIndex()).toList();
   }
 
   public Async<Unit> pause(long ms) {

@@ -13,7 +13,6 @@ import io.dure.backup.store.Content;
 import io.dure.backup.store.Workers;
 import io.dure.base.NodeId;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.NodeRoles;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.backup.BackupChange;
@@ -105,8 +104,7 @@ final class Claims {
                 services.settings().intervalMs(),
                 lost.isPresent(),
                 restarts,
-                takesOver,
-                FeatureLevel.RELEASE_0_3.isReached(image)),
+                takesOver),
             lost));
   }
 
@@ -205,12 +203,10 @@ final class Claims {
    */
   Async<Unit> confirm(BackupClaim claim, List<Long> listed) {
     counted = Optional.of(points().after(listed, services.wallMs(), retentionMs()));
-    Optional<PointCount> stored =
-        counted.filter(_ -> FeatureLevel.RELEASE_0_4.isReached(services.image()));
     Optional<Long> retentionMs = SettingRules.longestStartupMs(settings.readings());
     return commit(
         Optional.of(claim.token()),
-        ClaimRules.confirmed(claim, services.ownUrl().orElseThrow(), retentionMs, stored));
+        ClaimRules.confirmed(claim, services.ownUrl().orElseThrow(), retentionMs, counted));
   }
 
   private Async<Unit> commit(Optional<UUID> expected, BackupClaim claim) {

@@ -16,7 +16,6 @@ import io.dure.base.Identity;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.backup.BackupClaim;
 import io.dure.metadata.backup.BackupImage;
 import io.dure.model.BackupStatus;
@@ -197,10 +196,6 @@ public final class PointSchedule {
 
   private Async<Unit> attempt() {
     ClusterImage image = services.image();
-    Optional<String> unfinalized = FeatureLevel.RELEASE_0_2.rejection(image);
-    if (unfinalized.isPresent()) {
-      throw BackupException.permanent(unfinalized.get());
-    }
     Bucket bucket = services.own();
     Optional<RestorePoint> known = newest;
     boolean full = wanted.full();

@@ -3,7 +3,6 @@ package io.dure.backup.point;
 import io.dure.backup.host.BackupServices;
 import io.dure.base.TopicId;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import java.util.HashMap;
@@ -44,7 +43,7 @@ final class UnavailableTopics {
     long waitMs = Math.min(MAX_WAIT_MS, MAX_WAIT_INTERVALS * services.settings().intervalMs());
     sinceMs.keySet().retainAll(topics);
     topics.removeIf(it -> nowMs - sinceMs.computeIfAbsent(it, _ -> nowMs) < waitMs);
-    return FeatureLevel.RELEASE_0_4.isReached(image) ? topics : Set.of();
+    return topics;
   }
 
   /** A leader without a quorum cannot confirm the end of its log. */

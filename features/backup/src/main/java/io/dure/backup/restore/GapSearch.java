@@ -9,7 +9,6 @@ import io.dure.backup.read.Gaps;
 import io.dure.backup.read.Piece;
 import io.dure.backup.read.Series;
 import io.dure.base.PartitionId;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.model.RestoreGap;
@@ -104,7 +103,7 @@ public final class GapSearch {
                 Stream.concat(notices.stream(), GapNotices.of(plan, found).stream()).toList(),
                 new FindRestoreGaps.Position(nextPartition, unfinished),
                 partitions.size(),
-                FeatureLevel.RELEASE_0_3.rejection(services.image())));
+                Optional.empty()));
   }
 
   private boolean isOver() {

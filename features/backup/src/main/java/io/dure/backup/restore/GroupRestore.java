@@ -19,7 +19,6 @@ import io.dure.log.format.RecordWalk;
 import io.dure.log.segment.LogSlice;
 import io.dure.memory.Budget;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.BackupChange.TopicCopy;
@@ -121,9 +120,8 @@ public final class GroupRestore {
 
   private Async<Unit> read(SourcePartition shard, Function<List<RestoreGroup>, Async<Unit>> step) {
     var positions = new GroupPositions();
-    boolean isUpgraded = FeatureLevel.RELEASE_0_3.isReached(services.image());
     return replay(shard, shard.start(), positions)
-        .then(_ -> downloads.run(() -> prepare(positions, isUpgraded)))
+        .then(_ -> downloads.run(() -> prepare(positions)))
         .then(prepared -> {
           notices.addAll(prepared.notices());
           return step.apply(prepared.requests());
@@ -205,7 +203,7 @@ public final class GroupRestore {
         });
   }
 
-  private Prepared prepare(GroupPositions positions, boolean isUpgraded) {
+  private Prepared prepare(GroupPositions positions) {
     Map<String, Map<PartitionId, CopiedOffset>> groups = new LinkedHashMap<>();
     positions.forEachOffset((group, storageName, partition, offset) -> {
       TopicCopy topic = byStorageName.get(storageName);
@@ -224,7 +222,7 @@ public final class GroupRestore {
         .deliveryStates(
             id -> Optional.ofNullable(bySourceId.get(id)).map(TopicCopy::partitions).orElse(0))
         .forEach((group, states) -> {
-          var queue = new QueueRestore(group, isUpgraded);
+          var queue = new QueueRestore(group);
           states.forEach((id, state) ->
               queue.add(Objects.requireNonNull(bySourceId.get(id.topic())), id.index(), state));
           requests.addAll(queue.requests(restore));

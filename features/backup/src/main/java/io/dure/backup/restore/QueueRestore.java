@@ -24,25 +24,17 @@ final class QueueRestore {
   private static final int REQUEST_BYTES = 256 << 10;
 
   private final String group;
-  private final boolean isUpgraded;
   private final List<Map<PartitionId, DeliveryState>> parts = new ArrayList<>();
   private long lastPartBytes;
   private long repeatedOffsets;
 
-  /**
-   * @param isUpgraded whether the cluster can store more than start offsets
-   */
-  QueueRestore(String group, boolean isUpgraded) {
+  QueueRestore(String group) {
     this.group = group;
-    this.isUpgraded = isUpgraded;
   }
 
   /** Adds the state that the point has for a partition of a topic. */
   void add(TopicCopy topic, int partition, DeliveryState stored) {
-    DeliveryState state =
-        isUpgraded
-            ? StateTransfer.cut(stored, Long.MAX_VALUE, DeliveryState.MAX_BYTES)
-            : DeliveryState.at(stored.start());
+    DeliveryState state = StateTransfer.cut(stored, Long.MAX_VALUE, DeliveryState.MAX_BYTES);
     if (stored.summary().isPresent()
         && state.summary().get().end() < stored.summary().get().end()) {
       repeatedOffsets += Math.max(0, stored.completedOffsets() - state.completedOffsets());
@@ -62,7 +54,7 @@ final class QueueRestore {
     for (Map<PartitionId, DeliveryState> states : parts) {
       Map<PartitionId, CopiedOffset> starts = new LinkedHashMap<>();
       states.forEach((id, state) -> starts.put(id, new CopiedOffset(state.start(), "")));
-      requests.add(new RestoreGroup(restore, group, true, starts, isUpgraded ? states : Map.of()));
+      requests.add(new RestoreGroup(restore, group, true, starts, states));
     }
     return requests;
   }
@@ -72,13 +64,9 @@ final class QueueRestore {
     String name = "Queue '%.200s'".formatted(PrintableText.escape(group));
     List<String> notices = new ArrayList<>();
     if (repeatedOffsets > 0) {
-      String cause =
-          isUpgraded
-              ? "a partition's state is too large or invalid"
-              : "the upgrade from release 0.2.0 is not finalized";
       notices.add(
-          "%s delivers up to %d of its completed records again, because %s."
-              .formatted(name, repeatedOffsets, cause));
+          "%s delivers up to %d of its completed records again, because a partition's state is too large or invalid."
+              .formatted(name, repeatedOffsets));
     }
     if (lacksSettings && !parts.isEmpty()) {
       notices.add(

@@ -105,8 +105,7 @@ public record RestorePlan(
       TopicCopy copy =
           copyOf(services, image, point, topic, idOf(restore, topic.id()), name, options, notice);
       topics.add(
-          borrowing(
-              services, image, copy, Objects.requireNonNull(partitions.get(topic.id())), notice));
+          borrowing(services, copy, Objects.requireNonNull(partitions.get(topic.id())), notice));
     }
     byNotice.forEach((text, names) -> notices.add(text + ": " + RestorePoint.listed(names) + "."));
     List<RestorePoint.Topic> offsets =
@@ -169,20 +168,17 @@ public record RestorePlan(
   /** Returns the topic with the tiered records that need not be copied. */
   private static TopicCopy borrowing(
       BackupServices services,
-      ClusterImage image,
       TopicCopy topic,
       List<SourcePartition> partitions,
       Consumer<String> notice) {
     Optional<String> ownUrl = services.ownUrl();
-    if (ownUrl.isEmpty()
-        || !FeatureLevel.RELEASE_0_3.isReached(image)
-        || !TopicKeys.REMOTE_STORAGE_ENABLE.get(topic.settings())) {
+    if (ownUrl.isEmpty() || !TopicKeys.REMOTE_STORAGE_ENABLE.get(topic.settings())) {
       return topic;
     }
     Map<Integer, List<Span>> spans =
         partitions.stream()
             .filter(it -> !it.remote().isEmpty())
-            .collect(Collectors.toMap(it -> it.id().index(), it -> services.storable(it.remote())));
+            .collect(Collectors.toMap(it -> it.id().index(), SourcePartition::remote));
     var source = new BorrowRules.Source(partitions.getFirst().url(), topic.sourceId(), spans);
     Map<Integer, List<Span>> borrowed = BorrowRules.of(source, ownUrl.get());
     if (borrowed.size() < spans.size()) {
@@ -293,10 +289,7 @@ public record RestorePlan(
           "Retention will delete %s records as soon as the restore is complete, unless it has --config retention.ms=-1"
               .formatted(ageMs > retentionMs ? "all" : "the oldest"));
     }
-    List<Long> ends =
-        FeatureLevel.RELEASE_0_3.isReached(image)
-            ? topic.partitions().stream().map(PartitionBackup::end).toList()
-            : List.of();
+    List<Long> ends = topic.partitions().stream().map(PartitionBackup::end).toList();
     return new TopicCopy(
         id, topic.id(), name, topic.partitions().size(), replicas, settings, Map.of(), ends);
   }

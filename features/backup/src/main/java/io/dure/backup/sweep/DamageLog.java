@@ -16,7 +16,6 @@ import io.dure.backup.sweep.GapCheck.Finding;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.backup.RemoteRange.Span;
@@ -260,11 +259,6 @@ final class DamageLog {
     Optional<RemoteRange> next = DamageRules.accept(image.backup().remoteOf(id), gap);
     if (next.isEmpty()) {
       return Async.DONE;
-    }
-    Optional<String> unfinalized =
-        FeatureLevel.RELEASE_0_3.rejection(image).filter(_ -> next.get().hasGapOrRestoredSpan());
-    if (unfinalized.isPresent()) {
-      return Async.failure(BackupException.permanent(unfinalized.get()));
     } else if (next.get().spans().size() > RangeRules.MAX_SPANS) {
       return Async.failure(
           BackupException.permanent(

@@ -15,7 +15,6 @@ import io.dure.backup.sweep.SeriesListing.Part;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.model.BackupFloor;
 import io.dure.model.Chunk;
@@ -167,21 +166,18 @@ final class Sweep {
         });
   }
 
-  /** Release 0.2.0 cannot read a point whose named chunk has been replaced. */
   private Async<Unit> rewrite(Part part, List<Chunk> chunks) {
     PartitionId id = part.partition();
     List<Supplier<Async<?>>> steps = new ArrayList<>();
-    if (FeatureLevel.RELEASE_0_3.isReached(image)) {
-      SweepRules.Needs needs = needsOf(id);
-      List<Chunk> deleted = SweepRules.belowStart(needs, chunks);
-      if (!deleted.isEmpty()) {
-        steps.add(() -> deletions.all(deleted.stream().map(it -> Keys.ofChunk(id, it)).toList()));
-      }
-      SweepRules.replacements(needs, chunks)
-          .forEach(it -> steps.add(() -> rewrites.replace(id, it, deletions)));
-      SweepRules.straddlers(needs, chunks)
-          .forEach(it -> rewrites.trim(id, it).ifPresent(step -> steps.add(() -> step)));
+    SweepRules.Needs needs = needsOf(id);
+    List<Chunk> deleted = SweepRules.belowStart(needs, chunks);
+    if (!deleted.isEmpty()) {
+      steps.add(() -> deletions.all(deleted.stream().map(it -> Keys.ofChunk(id, it)).toList()));
     }
+    SweepRules.replacements(needs, chunks)
+        .forEach(it -> steps.add(() -> rewrites.replace(id, it, deletions)));
+    SweepRules.straddlers(needs, chunks)
+        .forEach(it -> rewrites.trim(id, it).ifPresent(step -> steps.add(() -> step)));
     MergeRules.runs(spansIn(part, points.checked().subList(0, 1)), chunks)
         .forEach(it -> steps.add(() -> rewrites.merge(id, it)));
     return rewrites

@@ -22,7 +22,6 @@ import io.dure.log.LogView;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.settings.Retention;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
@@ -182,8 +181,7 @@ public final class Offloader {
     LogView view = log.view();
     long wanted = view.start();
     if (settings.get(TopicKeys.REMOTE_STORAGE_ENABLE)
-        && !settings.get(TopicKeys.REMOTE_LOG_COPY_DISABLE)
-        && mayOffload(now, id)) {
+        && !settings.get(TopicKeys.REMOTE_LOG_COPY_DISABLE)) {
       long ms = settings.get(TopicKeys.LOCAL_RETENTION_MS);
       long bytes = settings.get(TopicKeys.LOCAL_RETENTION_BYTES);
       wanted = log.expiredEnd(new Retention(ms, bytes, 0), uploadedEnd);
@@ -203,11 +201,6 @@ public final class Offloader {
         view.wholeSegmentBytes(),
         log.retention(),
         view.hasCompactedOffsets());
-  }
-
-  /** A leader of release 0.2.0 would delete the remote records of a mirror's copy at the switch. */
-  private static boolean mayOffload(ClusterImage now, PartitionId id) {
-    return !now.mirrors().isReadOnly(id.topic()) || FeatureLevel.RELEASE_0_3.isReached(now);
   }
 
   private void round() {
@@ -290,7 +283,7 @@ public final class Offloader {
   private Async<Boolean> commitSizes(State state) {
     RemoteRange range = state.readings().range();
     RemoteRange known = sizes.known(state.id(), range);
-    return services.storable(known.spans()).equals(range.spans())
+    return known.spans().equals(range.spans())
         ? Async.of(true)
         : commit(state, known.map(UnaryOperator.identity())).orElse(true, _ -> {});
   }

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * Measures the spans whose size is unknown, because they have lost offsets or an earlier release
- * has written them. It keeps the results that the metadata does not have yet, or cannot store
- * before {@code dure.version} 3. Confined to the home event loop.
+ * has written them. It keeps the results that the metadata does not have yet. Confined to the home
+ * event loop.
  */
 final class RemoteSizes {
   private final BackupServices services;

@@ -6,7 +6,6 @@ import io.dure.backup.read.Series;
 import io.dure.backup.read.SeriesCursor;
 import io.dure.backup.store.Workers;
 import io.dure.base.PartitionId;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.metadata.backup.TimeSection;
@@ -42,7 +41,6 @@ final class TimeIndexer {
   Async<Boolean> step(PartitionId id, int epoch) {
     RemoteRange range = services.image().backup().remoteOf(id);
     if (postponed.contains(id)
-        || !FeatureLevel.RELEASE_0_4.isReached(services.image())
         || range.spans().stream().allMatch(it -> it.indexedEnd() == it.end())) {
       return Async.of(false);
     }

@@ -33,8 +33,7 @@ class ClaimRulesTest {
             INTERVAL_MS,
             hasDisappeared,
             false,
-            takesOver,
-            true));
+            takesOver));
   }
 
   private ClaimRules.Decision decide(BackupClaim own, BackupClaim stored) {

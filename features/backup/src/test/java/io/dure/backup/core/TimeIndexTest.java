@@ -2,18 +2,12 @@ package io.dure.backup.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.backup.format.Chunks;
-import io.dure.metadata.FeatureLevel;
-import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.backup.MeasuredSize;
-import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.metadata.backup.TimeSection;
 import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -62,14 +56,5 @@ class TimeIndexTest {
     Span both = append(append(EMPTY, 9, 1), 5, 1);
 
     assertThat(both.within(0, 1).withoutIndex().plus(both.within(1, 2)).times()).isEmpty();
-  }
-
-  @Test
-  void indexWaitsForTheFeatureLevel() {
-    var range =
-        new RemoteRange(1, List.of(append(EMPTY, 1, 1).withMeasured(Optional.empty())), List.of());
-
-    assertThat(new MetadataRecord.RemoteRangeChanged(Chunks.PARTITION, range).requiredLevel())
-        .isEqualTo(FeatureLevel.RELEASE_0_4);
   }
 }

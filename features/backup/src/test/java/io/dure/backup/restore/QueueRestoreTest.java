@@ -31,30 +31,20 @@ class QueueRestoreTest {
           List.of(new SharePage(0, Long.MAX_VALUE, ByteBuffer.wrap(new byte[] {1, 0, 0, 1, 1, 0}))),
           List.of(SOURCE));
 
-  private static QueueRestore restore(boolean isUpgraded) {
-    var queue = new QueueRestore("billing", isUpgraded);
+  private static QueueRestore restore() {
+    var queue = new QueueRestore("billing");
     queue.add(TOPIC, 0, STATE);
     return queue;
   }
 
   @Test
   void wholeStateIsRestoredWithoutANotice() {
-    QueueRestore queue = restore(true);
+    QueueRestore queue = restore();
 
     assertThat(queue.requests(RESTORE))
         .map(RestoreGroup::states)
         .containsExactly(Map.of(PARTITION, STATE));
     assertThat(queue.notices(false)).isEmpty();
     assertThat(queue.notices(true)).singleElement().asString().contains("without its settings");
-  }
-
-  @Test
-  void clusterThatIsNotFinalizedGetsTheStartAndTheNumberOfRepetitions() {
-    QueueRestore queue = restore(false);
-
-    RestoreGroup request = queue.requests(RESTORE).getFirst();
-    assertThat(request.states()).isEmpty();
-    assertThat(request.offsets().get(PARTITION).offset()).isOne();
-    assertThat(queue.notices(false)).singleElement().asString().contains("up to 5000 of its");
   }
 }

@@ -1,7 +1,6 @@
 package io.dure.mirror.coordinator;
 
 import io.dure.base.HeapSize;
-import io.dure.metadata.FeatureLevel;
 import io.dure.mirror.core.MirrorSelection;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.CopiedGroupSettings;
@@ -138,11 +137,9 @@ final class GroupReader {
   }
 
   private Async<Unit> readChunk(List<Source.Group> chunk, Optional<Set<SourcePartition>> named) {
-    Optional<Long> maxStateBytes =
-        Optional.of(remainingStateBytes)
-            .filter(_ -> FeatureLevel.RELEASE_0_3.isReached(round.image()));
     Async<Map<String, SourceResult<Source.GroupOffsets>>> readOffsets =
-        round.await(done -> round.source().groupOffsets(chunk, named, maxStateBytes, done));
+        round.await(done ->
+            round.source().groupOffsets(chunk, named, Optional.of(remainingStateBytes), done));
     Async<Map<String, SourceResult<CopiedGroupSettings>>> readSettings =
         round.await(done -> round.source().groupSettings(chunk, done));
     return readOffsets.then(

@@ -2,7 +2,6 @@ package io.dure.mirror.coordinator;
 
 import io.dure.base.PartitionId;
 import io.dure.broker.request.InternalTopics;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MirrorImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
@@ -126,8 +125,7 @@ record LocalOffsets(Map<String, LocalGroup> groups, boolean isComplete) {
   }
 
   /** Returns the findings about the offsets for these partitions that the source lacks. */
-  List<MirrorFinding> findings(
-      Round round, SourceGroups source, List<MirrorTopics.Partition> partitions) {
+  List<MirrorFinding> findings(SourceGroups source, List<MirrorTopics.Partition> partitions) {
     Map<PartitionId, MirrorTopics.Partition> byId = byId(partitions);
     List<MirrorFinding> found = new ArrayList<>();
     if (!isComplete && partitions.stream().anyMatch(MirrorTopics.Partition::switching)) {
@@ -140,14 +138,14 @@ record LocalOffsets(Map<String, LocalGroup> groups, boolean isComplete) {
     for (LocalGroup group : groups.values()) {
       surplus(group, source, byId)
           .forEach((partition, offset) ->
-              finding(round, group, offset, source, partition.switching())
+              finding(group, offset, source, partition.switching())
                   .ifPresent(it -> found.add(it.in(List.of(partition.source().topic())))));
     }
     return found.stream().distinct().toList();
   }
 
   private static Optional<MirrorFinding> finding(
-      Round round, LocalGroup group, LocalOffset offset, SourceGroups source, boolean isSwitching) {
+      LocalGroup group, LocalOffset offset, SourceGroups source, boolean isSwitching) {
     String id = group.id();
     String text =
         "Group %s has offsets in this cluster that the source does not have. "
@@ -160,12 +158,10 @@ record LocalOffsets(Map<String, LocalGroup> groups, boolean isComplete) {
           : Optional.of(Code.OFFSETS_PENDING.of(id, text + "They are about to be deleted."))
               .filter(_ -> isSwitching);
     }
-    // Before dure.version 2, a copied start offset looks like one that was set here.
-    boolean mayBeCopy = group.isShare() && !FeatureLevel.RELEASE_0_3.isReached(round.image());
     boolean isOnSource = source.listed().contains(id);
     String remedy =
         "If its consumers have yet to move here, delete the group in this cluster, or they will skip records.";
-    return Optional.of(Code.OFFSETS_AHEAD.of(id, text + remedy).advisory(!isOnSource && !mayBeCopy))
+    return Optional.of(Code.OFFSETS_AHEAD.of(id, text + remedy).advisory(!isOnSource))
         .filter(_ -> offset.offset() > 0 && (isOnSource || isSwitching));
   }
 

@@ -3,7 +3,6 @@ package io.dure.mirror.coordinator;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MirrorImage;
 import io.dure.metadata.MirroredTopic;
 import io.dure.mirror.source.SourcePartition;
@@ -191,8 +190,7 @@ final class OffsetSync {
                 .mirrors()
                 .topic(copy.id().topic())
                 .map(MirroredTopic::sourceId)
-                .filter(
-                    it -> !it.equals(TopicId.ZERO) && FeatureLevel.RELEASE_0_3.isReached(image));
+                .filter(it -> !it.equals(TopicId.ZERO));
         CopyRange range = Objects.requireNonNull(ranges.get(copy.id()));
         transfers.put(
             partition, QueueTransfer.of(group, partition, range, copy.switching(), origin));

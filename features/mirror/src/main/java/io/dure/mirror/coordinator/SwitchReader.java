@@ -202,7 +202,7 @@ final class SwitchReader {
                     || accepted.contains(id)
                     || !local.isComplete()
                     || local.matches(id, group, partitions, sealed));
-    found.addAll(local.findings(round, source.with(copied.owners()), partitions));
+    found.addAll(local.findings(source.with(copied.owners()), partitions));
     return found;
   }
 

@@ -157,7 +157,7 @@ final class Sync {
       Findings read,
       LocalOffsets local,
       List<MirrorTopics.Partition> partitions) {
-    List<MirrorFinding> found = new ArrayList<>(local.findings(round, read.groups(), partitions));
+    List<MirrorFinding> found = new ArrayList<>(local.findings(read.groups(), partitions));
     Map<SourcePartition, Long> ends = CopyRange.sourceEnds(partitions, read.ranges());
     return removal
         .run(round, local.stale(read.groups(), partitions))

@@ -6,7 +6,6 @@ import io.dure.base.PartitionId;
 import io.dure.base.RateLimit;
 import io.dure.config.TopicKeys;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MirrorImage;
 import io.dure.metadata.MirroredPartition;
 import io.dure.metadata.MirroredTopic;
@@ -235,12 +234,10 @@ final class MirrorCopier implements Fetcher.Owner {
     }
   }
 
-  /** Records are skipped only if their number can be stored. */
   private Optional<DeletedRecords> deletedRecords() {
-    return FeatureLevel.RELEASE_0_2.isReached(services.cluster().image())
-            && !mirror.options().stopOnDeleted()
-        ? Optional.of(new DeletedRecords(source(), MirrorSelection.of(mirror.options())))
-        : Optional.empty();
+    return mirror.options().stopOnDeleted()
+        ? Optional.empty()
+        : Optional.of(new DeletedRecords(source(), MirrorSelection.of(mirror.options())));
   }
 
   private void onRefreshed() {

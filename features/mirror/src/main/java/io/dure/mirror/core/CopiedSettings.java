@@ -3,7 +3,6 @@ package io.dure.mirror.core;
 import io.dure.config.Setting;
 import io.dure.config.TopicKeys;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.model.MirrorFinding;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -60,7 +59,7 @@ public record CopiedSettings(
         }
       }
     }
-    // Other negative sizes need dure.version 3, and Kafka before 4.0 accepts smaller segments.
+    // Other negative sizes mean the same, and Kafka before 4.0 accepts smaller segments.
     raise(values, TopicKeys.RETENTION_BYTES.key(), -1);
     raise(values, TopicKeys.SEGMENT_BYTES.key(), MIN_SEGMENT_BYTES);
     List<Setting<?>> own = new ArrayList<>(List.of(TopicKeys.DELETION_PROTECTION));
@@ -130,18 +129,13 @@ public record CopiedSettings(
   /** Returns a finding if a copy that should be tiered keeps all of its records on the disks. */
   public Optional<MirrorFinding> untiered(
       String topic, Map<String, String> overrides, ClusterImage image) {
-    boolean hasStore = image.backup().claim().isPresent();
-    if (!isTiered(overrides) || (hasStore && FeatureLevel.RELEASE_0_3.isReached(image))) {
+    if (!isTiered(overrides) || image.backup().claim().isPresent()) {
       return Optional.empty();
     }
-    String remedy =
-        hasStore
-            ? "until the upgrade of this cluster is finalized."
-            : "because this cluster has no backup. Start its brokers with backup.url. If the disks can hold the whole topic, set remote.storage.enable=false on the copy instead.";
     String message =
-        "Topic '%s' uses tiered storage, but its copy keeps all records on the disks %s"
-            .formatted(topic, remedy);
+        "Topic '%s' uses tiered storage, but its copy keeps all records on the disks because this cluster has no backup. Start its brokers with backup.url. If the disks can hold the whole topic, set remote.storage.enable=false on the copy instead."
+            .formatted(topic);
     return Optional.of(
-        MirrorFinding.Code.SETTINGS_NOT_COPIED.ofTopic(topic, message).advisory(hasStore));
+        MirrorFinding.Code.SETTINGS_NOT_COPIED.ofTopic(topic, message).advisory(false));
   }
 }

@@ -3,7 +3,6 @@ package io.dure.mirror.verify;
 import io.dure.base.PartitionId;
 import io.dure.broker.request.Cluster;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirroredPartition;
 import io.dure.model.CopyStop;
@@ -33,7 +32,7 @@ public record VerifiedStops(
 
   private void save(MirroredPartition state, int attempts) {
     ClusterImage image = cluster.image();
-    Optional<MirroredPartition> next = next(image, state);
+    Optional<MirroredPartition> next = next(state);
     if (next.isEmpty() || !image.mirrors().isReadOnly(id.topic())) {
       done.accept(result);
     } else if (attempts == 0) {
@@ -55,7 +54,7 @@ public record VerifiedStops(
   }
 
   /** Returns the state that records the result, unless the current one does. */
-  private Optional<MirroredPartition> next(ClusterImage image, MirroredPartition state) {
+  private Optional<MirroredPartition> next(MirroredPartition state) {
     Optional<CopyStop.Cause> stopped = state.stop().map(CopyStop::cause);
     boolean differs = stopped.equals(Optional.of(CopyStop.Cause.RECORDS_DIFFER));
     if (result.state() == Verification.State.EQUAL && differs) {
@@ -64,12 +63,8 @@ public record VerifiedStops(
         || stopped.filter(CopyStop.Cause::isDivergence).isPresent()) {
       return Optional.empty();
     }
-    // Releases before 0.2.0 cannot read the exact cause.
-    CopyStop.Cause cause =
-        FeatureLevel.RELEASE_0_2.isReached(image)
-            ? CopyStop.Cause.RECORDS_DIFFER
-            : CopyStop.Cause.SOURCE_TRUNCATED;
     String detail = "A comparison found that the copy differs from the source. " + result.detail();
-    return Optional.of(state.with(new CopyStop(cause, result.position(), detail)));
+    return Optional.of(
+        state.with(new CopyStop(CopyStop.Cause.RECORDS_DIFFER, result.position(), detail)));
   }
 }

@@ -16,10 +16,8 @@ import io.dure.broker.request.Denial;
 import io.dure.broker.request.RequestContext;
 import io.dure.broker.security.AccessLog;
 import io.dure.broker.security.Authorization;
-import io.dure.config.Feature;
 import io.dure.controller.api.CommandResult;
 import io.dure.memory.MemoryBudgets;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirrorImage;
@@ -516,7 +514,6 @@ class MirrorAdminRequestsTest {
 
   @Test
   void differenceStopsThePartitionUntilAComparisonIsEqual() {
-    cluster.write(FeatureLevel.RELEASE_0_2.record());
     RealController.attach(cluster);
 
     assertThat(stopAfter(Verification.State.FAILED)).isEmpty();
@@ -528,31 +525,12 @@ class MirrorAdminRequestsTest {
   }
 
   @Test
-  void differenceHasACauseOfThePreviousReleaseUntilTheUpgradeIsFinalized() {
-    cluster.write(new MetadataRecord.FeatureLevelSet(Feature.DURE_VERSION.featureName(), 0));
-    RealController.attach(cluster);
-
-    assertThat(stopAfter(Verification.State.DIFFERENT)).contains(CopyStop.Cause.SOURCE_TRUNCATED);
-  }
-
-  @Test
   void acceptedDifferencesAreValidatedAndAudited() {
-    cluster.write(FeatureLevel.RELEASE_0_2.record());
     RealController.attach(cluster);
 
     assertThat(change(new SwitchMirror("old", List.of(), false, false, List.of("LAG"))))
         .contains("'LAG' cannot be accepted", "OFFSETS_AHEAD");
     change(new SwitchMirror("old", List.of(), false, false, List.of("OFFSETS_AHEAD:a:b")));
     assertThat(audited.getLast()).contains("accepting OFFSETS_AHEAD:a:b");
-  }
-
-  @Test
-  void switchStoresNothingNewUntilTheUpgradeIsFinalized() {
-    cluster.write(new MetadataRecord.FeatureLevelSet(Feature.DURE_VERSION.featureName(), 0));
-    RealController.attach(cluster);
-
-    assertThat(change(new SwitchMirror("old", List.of(), false, false, List.of("OFFSETS_AHEAD"))))
-        .contains("upgrade finalize");
-    assertThat(mirror().activeSwitch()).isEmpty();
   }
 }

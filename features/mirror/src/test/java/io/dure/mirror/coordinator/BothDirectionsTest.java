@@ -164,8 +164,7 @@ class BothDirectionsTest {
     assertBlocked(Code.GROUPS_UNKNOWN, "");
   }
 
-  private void copyAndDeleteQueue(int level) {
-    node.controller.configure(new MetadataRecord.FeatureLevelSet("dure.version", level));
+  private void copyAndDeleteQueue() {
     source.groups.put("jobs", new Source.Group("jobs", "share", false));
     source.groupOffsets.put(
         "jobs",
@@ -177,17 +176,11 @@ class BothDirectionsTest {
 
   @Test
   void deletedQueueIsDeleted() {
-    copyAndDeleteQueue(2);
+    copyAndDeleteQueue();
     assertPromoted();
     var listing = new GroupCommand.OfShare<>(new ShareCommand.ListSummaries("jobs"), node.image());
     assertThat(node.call(listing).response().errorCode())
         .isEqualTo(WireError.GROUP_ID_NOT_FOUND.code());
-  }
-
-  @Test
-  void deletedQueueBlocksUntilTheUpgradeIsFinalized() {
-    copyAndDeleteQueue(1);
-    assertBlocked(Code.OFFSETS_AHEAD, "jobs");
   }
 
   @Test

@@ -174,7 +174,6 @@ class LocalGroupsTest {
   @Test
   void acceptedLocalGroupRemainsUntouchedAfterThePromotion() {
     commitHere("payroll", 1);
-    node.controller.configure(new MetadataRecord.FeatureLevelSet("dure.version", 1));
     node.change(
         new MirrorChange.BeginSwitch(
             node.mirror().id(),

@@ -40,13 +40,8 @@ class QueueStateCopyTest {
 
   QueueStateCopyTest() {
     node.controller.configure(new MetadataRecord.FeatureLevelSet("share.version", 2));
-    setLevel(2);
     source.create("jobs", 100);
     setActive(false);
-  }
-
-  private void setLevel(int level) {
-    node.controller.configure(new MetadataRecord.FeatureLevelSet("dure.version", level));
   }
 
   private void setActive(boolean active) {
@@ -162,17 +157,6 @@ class QueueStateCopyTest {
     assertRepeats(node.status().problemCodes(), 20, false);
     onSource(60, 40, Map.of());
     node.loop.advance(TWO_PASSES_MS);
-    assertThat(node.status().problems()).isEmpty();
-  }
-
-  @Test
-  void onlyStartOffsetsAreSentUntilTheUpgradeIsFinalized() {
-    setLevel(1);
-    offer(state(100, 1));
-    assertThat(copied()).isEqualTo(DeliveryState.at(1));
-    assertRepeats(node.status().problemCodes(), 98, false);
-    setLevel(2);
-    assertThat(copied()).isEqualTo(state(100, 1));
     assertThat(node.status().problems()).isEmpty();
   }
 

@@ -22,16 +22,10 @@ class TieredSettingsTest {
   private final MirrorFixture node = new MirrorFixture();
 
   TieredSettingsTest() {
-    node.controller.configure(new MetadataRecord.FeatureLevelSet("dure.restore.version", 1));
-    setLevel(2);
     node.source.create("clicks", 10);
     set(TIERED, "true");
     set(LOCAL_BYTES, "2000");
     set(PROTECTION, "true");
-  }
-
-  private void setLevel(int level) {
-    node.controller.configure(new MetadataRecord.FeatureLevelSet("dure.version", level));
   }
 
   private void set(String key, String value) {
@@ -80,15 +74,6 @@ class TieredSettingsTest {
     setHere(TIERED, "false");
     assertThat(copied()).containsEntry(TIERED, "false");
     assertThat(node.status().problems()).isEmpty();
-  }
-
-  @Test
-  void unfinalizedUpgradeIsANote() {
-    setLevel(1);
-    startBackup();
-    assertThat(copied()).containsEntry(TIERED, "true");
-    assertThat(node.status().problems()).singleElement().asString().contains("finalized");
-    assertThat(node.status().unresolved()).isEmpty();
   }
 
   @Test

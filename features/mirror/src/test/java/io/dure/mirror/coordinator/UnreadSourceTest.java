@@ -6,7 +6,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.dure.metadata.MetadataRecord;
 import io.dure.mirror.source.SourcePartition;
 import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorFinding.Code;
@@ -24,7 +23,6 @@ class UnreadSourceTest {
   private final FakeSource source = node.source;
 
   UnreadSourceTest() {
-    node.controller.configure(new MetadataRecord.FeatureLevelSet("dure.version", 1));
     source.create("orders", 10);
     source.commit("app", "orders", 7);
   }

@@ -2,8 +2,6 @@ package io.dure.mirror.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.metadata.FeatureLevel;
-import io.dure.metadata.MetadataRecord;
 import io.dure.mirror.core.Batches;
 import io.dure.model.CopyStop;
 import io.dure.model.CopyStop.Cause;
@@ -268,10 +266,6 @@ class CopiersTest {
     assertThat(node.progress("a").start()).isEqualTo(8);
     assertThat(node.progress("a").skipped()).isEqualTo(4);
     assertThat(node.progress("a").findings().getFirst().message()).contains("4 offsets", "6 to 7");
-    assertThat(
-            new MetadataRecord.MirroredPartitionChanged(node.id("a"), node.state("a"))
-                .requiredLevel())
-        .isEqualTo(FeatureLevel.RELEASE_0_2);
   }
 
   @Test
@@ -324,13 +318,6 @@ class CopiersTest {
   @Test
   void deletedRecordsStopThePartitionIfTheOperatorAsks() {
     node.stopOnDeleted();
-    node.whilePaused(this::overtake);
-    assertStopped(Cause.RECORDS_DELETED, 3);
-  }
-
-  @Test
-  void deletedRecordsStopThePartitionUntilTheUpgradeIsFinalized() {
-    node.controller.configure(new MetadataRecord.FeatureLevelSet("dure.version", 0));
     node.whilePaused(this::overtake);
     assertStopped(Cause.RECORDS_DELETED, 3);
   }

@@ -10,7 +10,6 @@ import io.dure.broker.request.Ids;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.metadata.Access;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.QueueReport.Partition;
 import io.dure.rpc.ShareRequest.DeliveryState;
@@ -69,9 +68,7 @@ public final class DescribeShareGroupOffsetsHandler
     // A repeated group is described once, so that a small request cannot cause a huge response.
     Map<String, DescribeShareGroupOffsetsRequestGroup> groups = new LinkedHashMap<>();
     request.groups().forEach(group -> groups.putIfAbsent(group.groupId(), group));
-    boolean withStates =
-        DeliveryStateField.isRequested(request)
-            && FeatureLevel.RELEASE_0_3.isReached(cluster.image());
+    boolean withStates = DeliveryStateField.isRequested(request);
     new Pending(groups.values().iterator(), withStates, context, reply).next();
   }
 

@@ -12,7 +12,6 @@ import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.RequestContext;
 import io.dure.metadata.Access;
-import io.dure.metadata.FeatureLevel;
 import io.dure.rpc.AdminRequest.DescribeDeadRecords;
 import io.dure.rpc.AdminRequest.DescribeQueue;
 import io.dure.rpc.AdminRequest.RedriveRecords;
@@ -89,9 +88,6 @@ public final class QueueAdminRequests {
   }
 
   private Async<DeadRecords> findDead(DescribeDeadRecords request, Found partition) {
-    if (!FeatureLevel.RELEASE_0_2.isReached(cluster.image())) {
-      return Async.of(DeadRecords.all(request.offsets(), State.UNKNOWN));
-    }
     var find = new FindDead(partition.key(), request.offsets(), request.listFrom());
     return ask(partition, find, "Try again shortly.")
         .map(it -> {

@@ -15,7 +15,6 @@ import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.RequestContext;
 import io.dure.metadata.Access;
-import io.dure.metadata.FeatureLevel;
 import io.dure.rpc.AdminRequest.ListQueuedRecords;
 import io.dure.rpc.AdminRequest.RemedyRecord;
 import io.dure.rpc.PeerRequest.Outcome;
@@ -152,10 +151,6 @@ public record QueueRecordRequests(Cluster cluster, QueueReports reports) {
     throwIfPresent(
         Denial.of(context.access(), READ, GROUP, request.groupId())
             .or(() -> Denial.of(context.access(), READ, TOPIC, request.topic()))
-            .or(() ->
-                FeatureLevel.RELEASE_0_2
-                    .rejection(cluster.image())
-                    .map(text -> new Denial(WireError.UNSUPPORTED_VERSION, text)))
             .or(() -> QueueReports.mirrored(cluster.image(), request.topic())));
     Function<ShareKey, ShareRequest<Outcome>> apply =
         key ->

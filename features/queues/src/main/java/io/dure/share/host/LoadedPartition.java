@@ -6,7 +6,6 @@ import io.dure.base.Moment;
 import io.dure.memory.Budget;
 import io.dure.memory.Reservation;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareRequest.ApplyRemedy;
 import io.dure.rpc.ShareRequest.FindDead;
@@ -118,7 +117,7 @@ final class LoadedPartition {
       image
           .topic(key.partition().topic())
           .map(it -> DeliveryTime.isEnabled(services.settingsOf(image, it)))
-          .ifPresent(it -> core.configure(it, FeatureLevel.RELEASE_0_3.isReached(image)));
+          .ifPresent(core::configure);
     }
     core.onTime(now);
     Optional<LeaderLog> log = services.partitions().leaderLog(key.partition());

@@ -105,11 +105,6 @@ record RecordRequests(
   }
 
   private Optional<ShareError> rejection(ApplyRemedy request, Entry entry, boolean holdsRecord) {
-    if (!core.settings().isUpgraded()) {
-      // The broker that received the request has seen the level, but this one has not yet.
-      return Optional.of(
-          new ShareError(WireError.UNSUPPORTED_VERSION, "The upgrade is not finalized."));
-    }
     Optional<String> reason = obstacle(entry, request.force(), holdsRecord);
     if (reason.isEmpty() && request.remedy() == Remedy.REJECT) {
       if (core.settings().deadLetterTopic().isEmpty()) {

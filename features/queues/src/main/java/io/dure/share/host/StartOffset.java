@@ -1,6 +1,5 @@
 package io.dure.share.host;
 
-import io.dure.metadata.FeatureLevel;
 import io.dure.rpc.ShareKey;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.Locate;
@@ -37,8 +36,7 @@ final class StartOffset {
   /** Runs exactly one of the callbacks. A failure is temporary. */
   void choose(LongConsumer chosen, Runnable failed) {
     Rule rule = rule();
-    if (rule.reset() instanceof OffsetReset.Earliest
-        || !FeatureLevel.RELEASE_0_4.isReached(services.cluster().image())) {
+    if (rule.reset() instanceof OffsetReset.Earliest) {
       find(rule, chosen, failed);
       return;
     }

@@ -20,13 +20,8 @@ import org.slf4j.LoggerFactory;
 final class WindowFeed {
   private static final Logger LOG = LoggerFactory.getLogger(WindowFeed.class);
 
-  /**
-   * The limits for one share-partition. Until an upgrade is finalized, it must suit the previous
-   * release.
-   */
+  /** The limit for one share-partition. */
   private static final int MAX_PENDING_RECORDS = 1_000_000_000;
-
-  private static final int MAX_PENDING_BEFORE_UPGRADE = 2_000_000;
 
   /** A share-partition can always have this many pending records, so that it makes progress. */
   private static final int MIN_PENDING_RECORDS = 8;
@@ -208,12 +203,8 @@ final class WindowFeed {
 
   /** Returns how many more records may become pending. */
   private int allowedRecords() {
-    return (writer.isCoordinatorFull() ? MIN_PENDING_RECORDS : maxPending())
+    return (writer.isCoordinatorFull() ? MIN_PENDING_RECORDS : MAX_PENDING_RECORDS)
         - core.pendingRecords();
-  }
-
-  private int maxPending() {
-    return core.settings().isUpgraded() ? MAX_PENDING_RECORDS : MAX_PENDING_BEFORE_UPGRADE;
   }
 
   boolean hasUnscannedRecords(LeaderLog log) {
@@ -261,7 +252,7 @@ final class WindowFeed {
       return Optional.empty();
     }
     String remedy =
-        core.pendingRecords() >= maxPending()
+        core.pendingRecords() >= MAX_PENDING_RECORDS
             ? "That is the limit for one partition. Use more partitions."
             : hasMemory()
                 ? "The group has used up its room on its coordinator. Increase the brokers' heap size."

@@ -27,7 +27,7 @@ class ShareRequestsTest extends ShareFetchFixture {
     cluster.write(new MetadataRecord.FeatureLevelSet("share.version", 0));
     var response = connection.send(fetch(0, 0)).get();
     assertThat(response.errorCode()).isEqualTo(WireError.UNSUPPORTED_VERSION.code());
-    assertThat(response.errorMessage()).contains("upgrade finalize");
+    assertThat(response.errorMessage()).contains("upgrade set-level share.version=2");
     assertThat(response.acquisitionLockTimeoutMs()).isZero();
     assertThat(connection.send(acknowledge(1, 0)).get().errorCode())
         .isEqualTo(WireError.UNSUPPORTED_VERSION.code());

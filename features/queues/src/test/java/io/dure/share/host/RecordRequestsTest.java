@@ -5,7 +5,6 @@ import static io.dure.rpc.QueuedRecord.Remedy.RETRY;
 import static io.dure.rpc.QueuedRecord.Remedy.SKIP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.metadata.MetadataRecord;
 import io.dure.rpc.DeadRecords.State;
 import io.dure.rpc.QueuedRecord.Remedy;
 import io.dure.rpc.ShareKey;
@@ -29,9 +28,7 @@ class RecordRequestsTest {
   private final LeaderFixture node = new LeaderFixture(16 << 20);
   private final ShareKey queue = node.queue("jobs", true);
 
-  RecordRequestsTest() {
-    node.cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 1));
-  }
+  RecordRequestsTest() {}
 
   private void append(String key, long delayMs) {
     node.append(queue, 1, _ -> key, delayMs);
@@ -102,14 +99,6 @@ class RecordRequestsTest {
     node.resetToStart(queue);
 
     assertThat(apply(SKIP, 0, false)).contains("have been reset");
-  }
-
-  @Test
-  void remedyRequiresTheFinalizedUpgrade() {
-    node.cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 0));
-    append("a", DAY_MS);
-
-    assertThat(apply(RETRY, 0, false)).contains("not finalized");
   }
 
   @Test

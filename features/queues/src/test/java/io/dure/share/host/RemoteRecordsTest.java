@@ -29,7 +29,6 @@ class RemoteRecordsTest {
   private LeaderFixture.Log log;
 
   private void create(boolean keyOrder) {
-    node.cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 2));
     queue = node.queue("jobs", keyOrder);
     log = node.log(queue);
   }
@@ -134,12 +133,11 @@ class RemoteRecordsTest {
 
   @Test
   void keysThatWereNotStoredAreReadOnlyOnce() {
-    create(true);
-    node.cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 1));
+    create(false);
     append(1, DAY_MS);
     work(200);
     log.offload();
-    node.cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 2));
+    node.configure(queue, "share.ordering", "key");
 
     for (int load = 0; load < 2; load++) {
       node.reload(queue);

@@ -4,7 +4,6 @@ import static io.dure.share.host.LeaderFixture.FETCH_WAIT_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
-import io.dure.config.Feature;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataRecord;
 import io.dure.rpc.ShareKey;
@@ -20,14 +19,8 @@ class StartOffsetTest {
   private final ShareKey queue = fixture.queue("jobs", false);
 
   StartOffsetTest() {
-    setLevel(3);
     fixture.deleteOffsets(queue);
     append(2);
-  }
-
-  private void setLevel(int level) {
-    fixture.cluster.write(
-        new MetadataRecord.FeatureLevelSet(Feature.DURE_VERSION.featureName(), level));
   }
 
   private void commitElsewhere(String reset) {
@@ -93,17 +86,5 @@ class StartOffsetTest {
     fixture.cluster.controller = Optional.empty();
 
     assertThat(startMember().received).containsExactly(0L, 1L);
-  }
-
-  /** A controller of release 0.3.0 does not respond to the request. */
-  @Test
-  void clusterThatIsNotFinalizedDoesNotWaitForTheController() {
-    setLevel(2);
-    fixture.cluster.controller = Optional.empty();
-
-    Member member = startMember();
-    append(1);
-
-    assertThat(member.received).containsExactly(2L);
   }
 }

@@ -1,17 +1,12 @@
 package io.dure.it.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
-import io.dure.config.Feature;
 import io.dure.it.fixture.BackupClient;
 import io.dure.it.fixture.BrokerFork;
 import io.dure.it.fixture.ShareQueue;
 import io.dure.test.FreePorts;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +15,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,15 +43,7 @@ public class ReleasedDataIT {
     BrokerFork broker = BrokerFork.start(List.of(), "data", port, directory, withoutExpiration());
     try {
       check(broker, address, release);
-      broker.kill();
-      broker.restart();
-      check(broker, address, release);
-      Path copy = directory.resolve("data/replica-states.copy");
-      assertThat(copy).as("the version 2 file before the feature upgrade").doesNotExist();
-
-      Feature feature = release.equals("bcba24b") ? Feature.STORAGE_VERSION : Feature.DURE_VERSION;
-      upgrade(address, feature.featureName(), feature.max());
-      await().atMost(Duration.ofSeconds(60)).until(() -> Files.exists(copy));
+      assertThat(directory.resolve("data/replica-states.copy")).exists();
       assertThat(directory.resolve("data/meta.properties")).content().startsWith("version=2\n");
       broker.kill();
       broker.restart();
@@ -157,7 +143,7 @@ public class ReleasedDataIT {
 
   @Test
   @Tag("soak")
-  void upgradedClusterRejectsShareConsumersUntilFeatureIsRaised() throws Exception {
+  void migratedClusterServesShareConsumers() throws Exception {
     extract("e4e672d3", directory);
     int port = FreePorts.next();
     String address = "127.0.0.1:" + port;
@@ -166,14 +152,6 @@ public class ReleasedDataIT {
       broker.awaitReady();
       queue.admin.createTopics(List.of(new NewTopic("jobs", 1, (short) 1))).all().get();
       queue.send("first");
-      assertThatThrownBy(() -> ShareQueue.take(queue.consumer()))
-          .isInstanceOf(UnsupportedVersionException.class);
-      // The client replaces the broker's error message with its own, so the broker logs the remedy.
-      ShareQueue.until(
-          "the remedy",
-          () -> Files.readString(directory.resolve("data.log")).contains("share.version=2"));
-
-      upgrade(address, "share.version", 2);
       queue.configure("share.auto.offset.reset=earliest");
 
       assertThat(ShareQueue.accept(queue.consumer(), 1)).hasToString("[first#1]");

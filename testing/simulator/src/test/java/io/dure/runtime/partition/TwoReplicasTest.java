@@ -324,18 +324,6 @@ class TwoReplicasTest {
   }
 
   @Test
-  void noReplicaContinuesAloneBeforeEveryBrokerCanReadThat() {
-    useLevel(2);
-    start();
-    cluster.kill(follower);
-    assertRejectsWrites(leader);
-
-    finalizeUpgrade();
-
-    assertThat(client.produceUntilCommitted(partition, "b")).isOne();
-  }
-
-  @Test
   void returnedReplicaIsOutOfSyncUntilItCouldLead() {
     start();
     continueWithoutFollower();

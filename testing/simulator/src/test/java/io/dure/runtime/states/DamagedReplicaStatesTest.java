@@ -10,7 +10,6 @@ import io.dure.config.StorageKeys;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import io.dure.sim.SimDisk;
-import io.dure.sim.SimNode;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
@@ -40,26 +39,24 @@ class DamagedReplicaStatesTest {
           .withTuning(settings ->
               Modified.of(settings).with(StorageKeys.UNCLEAN_RESTART_WAIT_MS, 0L).get());
   private final SimClient client = new SimClient(cluster);
-  private boolean upgrade;
 
   @ParameterizedTest
   @Tag("slow")
-  @CsvSource({"1, ZEROED_SECTOR, false", "1, TRUNCATED, true", "2, TRUNCATED, false"})
-  void noAcknowledgedRecordIsLost(int version, Damage damage, boolean cleanStop) {
-    upgrade = version == 2;
-    cluster.voters().forEach(this::start);
+  @CsvSource({"ZEROED_SECTOR, false", "TRUNCATED, true", "TRUNCATED, false"})
+  void noAcknowledgedRecordIsLost(Damage damage, boolean cleanStop) {
+    cluster.voters().forEach(cluster::start);
     client.awaitServing();
     TopicId topic = client.createTopic("t", PARTITIONS, 3);
     List<PartitionId> partitions =
         IntStream.range(0, PARTITIONS).mapToObj(index -> new PartitionId(topic, index)).toList();
     stop(DAMAGED);
-    start(DAMAGED);
+    cluster.start(DAMAGED);
     SimDisk disk = cluster.disk(DAMAGED);
     int firstAppendedSector = Math.ceilDiv(disk.contents(FILE).length, SECTOR_BYTES) * SECTOR_BYTES;
     produce(partitions, "first");
     stop(INTACT);
     cluster.runForMs(2_000);
-    start(INTACT);
+    cluster.start(INTACT);
     cluster.runForMs(3_000);
     stop(STALE);
     produce(partitions, "second");
@@ -71,15 +68,14 @@ class DamagedReplicaStatesTest {
       cluster.kill(DAMAGED);
     }
 
-    assertThat(disk.exists(MirroredStateFile.COPY_NAME)).isEqualTo(upgrade);
     switch (damage) {
       case ZEROED_SECTOR -> disk.overwrite(FILE, firstAppendedSector, new byte[SECTOR_BYTES]);
       case TRUNCATED -> disk.truncate(FILE, firstAppendedSector);
     }
-    start(DAMAGED);
-    start(STALE);
+    cluster.start(DAMAGED);
+    cluster.start(STALE);
     cluster.runForMs(5_000);
-    start(INTACT);
+    cluster.start(INTACT);
     cluster.runForMs(5_000);
 
     for (PartitionId partition : partitions) {
@@ -91,13 +87,6 @@ class DamagedReplicaStatesTest {
 
   private void produce(List<PartitionId> partitions, String value) {
     partitions.forEach(partition -> client.produceUntilCommitted(partition, value));
-  }
-
-  private void start(NodeId node) {
-    SimNode started = cluster.start(node);
-    if (!upgrade) {
-      started.node().setStorageUpgradeGate(_ -> {});
-    }
   }
 
   private void stop(NodeId node) {

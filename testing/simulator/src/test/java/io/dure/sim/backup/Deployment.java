@@ -88,7 +88,7 @@ final class Deployment extends BrokerCluster {
    */
   void postponeFinalization(long ms) {
     count("runs that begin at an earlier dure.version");
-    cluster.beginAtLevel(1 + rng.below(Feature.DURE_VERSION.max() - 1));
+    cluster.beginAtLevel(Feature.LOWEST_DURE_VERSION);
     scheduler.afterMs(ms, this::finalizeUpgrade);
   }
 

@@ -7,8 +7,6 @@ import io.dure.base.DiskException;
 import io.dure.base.PartitionId;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.LogRecord;
-import io.dure.metadata.FeatureLevel;
-import io.dure.model.BackupFloor;
 import io.dure.runtime.partition.NodeProbe;
 import io.dure.sim.broker.CompleteBrokers;
 import io.dure.sim.broker.ObservedLogs;
@@ -147,11 +145,6 @@ final class Erasure {
     if (site.image().forClients().topic(key.partition().topic()).isEmpty()) {
       return Optional.empty();
     }
-    Optional<BackupFloor> floor = site.image().backup().remoteOf(key.partition()).floor();
-    if (!FeatureLevel.RELEASE_0_3.isReached(site.image())
-        && floor.filter(it -> it.series().compareTo(key.chunk().series()) < 0).isPresent()) {
-      return Optional.empty();
-    }
     Remaining remaining = partitions.getOrDefault(key.partition(), Remaining.ALL);
     // An extension of the range that was in flight undoes a deletion that was not acknowledged.
     long start = site.image().backup().remoteOf(key.partition()).logStart(remaining.start());
@@ -159,8 +152,7 @@ final class Erasure {
     int batchBytes = ChunkFooter.read(intact, key.partition(), key.chunk()).batchBytes();
     ByteBuffer batches = intact.get(Keys.ofChunk(key.partition(), key.chunk()), 0, batchBytes);
     for (RecordBatch batch : MemoryRecords.readableRecords(batches).batches()) {
-      long unitEnd =
-          FeatureLevel.RELEASE_0_3.isReached(site.image()) ? batch.nextOffset() : key.chunk().end();
+      long unitEnd = batch.nextOffset();
       for (Record record : batch) {
         long offset = record.offset();
         boolean isCompacted =

@@ -2,7 +2,6 @@ package io.dure.sim.backup;
 
 import io.dure.backup.format.Keys;
 import io.dure.backup.host.BackupServices;
-import io.dure.metadata.FeatureLevel;
 import io.dure.sim.SimRng;
 import io.dure.sim.store.StoreContents.Damage;
 import io.dure.sim.store.StoreContents.Flaw;
@@ -96,16 +95,13 @@ final class LostObject implements Incident {
     }
   }
 
-  /** Only {@code dure.version} 2 has gaps, and a deleted topic is not uploaded again. */
+  /** A deleted topic is not uploaded again. */
   private void respond() {
-    boolean isUnreadable = site.health.damage().stream().anyMatch(it -> it.isUnreadable());
     boolean isDeleted =
         lost.flatMap(Deployment::chunkAt)
             .flatMap(it -> site.image().deletedTopic(it.partition().topic()))
             .isPresent();
-    if (putsBack
-        || isDeleted
-        || (isUnreadable && !FeatureLevel.RELEASE_0_3.isReached(site.image()))) {
+    if (putsBack || isDeleted) {
       site.log(() -> "the object is put back");
       site.store.contents().putBack(lost.orElseThrow());
     } else {

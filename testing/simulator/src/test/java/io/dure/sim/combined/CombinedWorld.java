@@ -96,7 +96,6 @@ final class CombinedWorld {
       Move next = moves.stream().filter(Move::changesCluster).findFirst().orElse(Move.RESTORE);
       if (standby.isEmpty()
           && next.needsStandby()
-          && level > 1
           && (moves.getFirst() == next || run.rng().chance(500))) {
         standby = Optional.of(new Standby(run, newSite(Optional.of(workload.site)), workload.site));
         // The standby's queue can be given only a topic that accepts dead letters.

@@ -1,6 +1,7 @@
 package io.dure.sim.combined;
 
 import static io.dure.config.Feature.DURE_VERSION;
+import static io.dure.config.Feature.LOWEST_DURE_VERSION;
 import static io.dure.sim.combined.Feature.BACKUPS;
 import static io.dure.sim.combined.Feature.COMPACTION;
 import static io.dure.sim.combined.Feature.MIRRORS;
@@ -84,19 +85,7 @@ record Profile(
         queue,
         backup,
         rng.chance(queue.breaksDeadLetters() ? 900 : 100) && !features.contains(MIRRORS),
-        pickLevel(rng, moves));
-  }
-
-  /** The model expects the state of queues to move and to be stored as it is from level 2 on. */
-  private static int pickLevel(SimRng rng, List<Move> moves) {
-    if (!moves.contains(Move.FINALIZATION)) {
-      return DURE_VERSION.max();
-    }
-    boolean needsLevel2 =
-        moves.contains(Move.OUTAGE)
-            || moves.subList(0, moves.indexOf(Move.FINALIZATION)).stream()
-                .anyMatch(Move::changesCluster);
-    return (int) rng.between(needsLevel2 ? 2 : 1, DURE_VERSION.max() - 1);
+        moves.contains(Move.FINALIZATION) ? LOWEST_DURE_VERSION : DURE_VERSION.max());
   }
 
   /** Returns whether the clusters have all kinds of faults, rather than only crashes. */

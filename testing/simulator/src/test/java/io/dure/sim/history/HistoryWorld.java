@@ -76,7 +76,7 @@ final class HistoryWorld {
     }
     if (rng.chance(200)) {
       run.events.count(Event.RUNS_FROM_AN_EARLIER_LEVEL);
-      run.cluster.beginAtLevel(1 + rng.below(Feature.DURE_VERSION.max() - 1));
+      run.cluster.beginAtLevel(Feature.LOWEST_DURE_VERSION);
     }
     boolean hasBackup = rng.chance(300);
     operator.start(hasBackup);
@@ -136,7 +136,6 @@ final class HistoryWorld {
   }
 
   private void pauseAndSettle() {
-    boolean wasFinalized = run.isFinalized();
     long fromMs = run.wallMs();
     run.skipMs(rng.pick(PAUSE_HOURS) * HOUR_MS);
     var pause =
@@ -157,6 +156,6 @@ final class HistoryWorld {
             .or(() -> offsets.overdue(pause))
             .or(() -> transactionalIds.overdue(pause)));
     topics.forEach(Topic::checkKept);
-    topics.forEach(it -> it.onSettled(pause, wasFinalized));
+    topics.forEach(it -> it.onSettled(pause));
   }
 }

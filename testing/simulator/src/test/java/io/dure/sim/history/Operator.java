@@ -179,9 +179,6 @@ record Operator(Run run) {
         own.remove(TopicKeys.REMOTE_STORAGE_ENABLE.key());
         own.put(TopicKeys.REMOTE_LOG_DELETE_ON_DISABLE.key(), "true");
       }
-      if (!run.isFinalized()) {
-        own.remove(BackupKeys.RETENTION_MS.key());
-      }
       limitPreallocation(own);
       return replace(scope, name, own);
     });

@@ -124,13 +124,12 @@ final class Topic {
   }
 
   /** Records what the work after a pause implies for the next phase. */
-  void onSettled(Pause pause, boolean wasFinalized) {
+  void onSettled(Pause pause) {
     if (run.hasOneBroker()) {
       if (run.isFrequent(StorageKeys.COMPACTION_CHECK_MS)) {
         currentLogs().forEach(it -> compaction.noteExpired(it, pause));
       }
-      if (wasFinalized
-          && replicas().stream().allMatch(it -> it.log().bytesSinceCheckpoint() == 0)) {
+      if (replicas().stream().allMatch(it -> it.log().bytesSinceCheckpoint() == 0)) {
         producerRules.onSnapshot(pause);
       }
     }

@@ -47,7 +47,7 @@ final class NodeProcesses {
   private FaultyCluster.Listener listener = FaultyCluster.Listener.NONE;
 
   private final Map<String, String> given = new HashMap<>();
-  private int initialDureVersion = Feature.DURE_VERSION.initial();
+  private int initialDureVersion = Feature.DURE_VERSION.max();
   private boolean isDestroyed;
 
   /** Until the first election, a node with an empty disk may act as a founding voter. */

@@ -82,7 +82,7 @@ final class DrawnSettings {
           Domain.of(TopicKeys.REMOTE_LOG_DELETE_ON_DISABLE),
           Domain.of(TopicKeys.REMOTE_STORAGE_ENABLE),
           Domain.of(TopicKeys.RESTORE_WINDOW_MS),
-          // Lower values mean the same as -1, but are rejected before the upgrade is finalized.
+          // Lower values mean the same as -1.
           new Domain(TopicKeys.RETENTION_BYTES, -1, Long.MAX_VALUE),
           Domain.of(TopicKeys.RETENTION_MS),
           Domain.of(TopicKeys.SHARE_RETENTION_BYTES),

@@ -10,7 +10,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
@@ -47,7 +46,6 @@ public final class ProducerMemory implements ProducerTracker {
   private final MemoryBudget budget;
   private final Clock clock;
   private final int loops;
-  private final BooleanSupplier storesWriteTimes;
   private final Supplier<Stream<EvictableProducers>> tables;
   private long ownBytes;
   private double admissions;
@@ -62,15 +60,10 @@ public final class ProducerMemory implements ProducerTracker {
    * @param tables the producer state of this loop's open replicas
    */
   public ProducerMemory(
-      MemoryBudgets budgets,
-      Clock clock,
-      int loops,
-      BooleanSupplier storesWriteTimes,
-      Supplier<Stream<EvictableProducers>> tables) {
+      MemoryBudgets budgets, Clock clock, int loops, Supplier<Stream<EvictableProducers>> tables) {
     this.budget = budgets.of(Budget.PRODUCERS);
     this.clock = clock;
     this.loops = loops;
-    this.storesWriteTimes = storesWriteTimes;
     this.tables = tables;
     this.tickedMs = clock.nowMs();
     this.nextIdleCheckMs = tickedMs;
@@ -85,11 +78,6 @@ public final class ProducerMemory implements ProducerTracker {
   @Override
   public OptionalLong wallMs() {
     return OptionalLong.of(clock.plausibleWallMs());
-  }
-
-  @Override
-  public boolean storesWriteTimes() {
-    return storesWriteTimes.getAsBoolean();
   }
 
   @Override

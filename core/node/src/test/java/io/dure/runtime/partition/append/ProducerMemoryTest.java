@@ -52,7 +52,7 @@ class ProducerMemoryTest {
       };
 
   private final ProducerMemory memory =
-      new ProducerMemory(accounts, clock, 1, () -> true, () -> tables.stream().map(table -> table));
+      new ProducerMemory(accounts, clock, 1, () -> tables.stream().map(table -> table));
   private final ProducerAdmission admission = new ProducerAdmission(memory, tables::size);
 
   private static ByteBuffer batch(long id, int sequence, long timestampMs) {
