@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import kafka.cluster.Partition;
 import kafka.server.KafkaBroker;
 import kafka.server.ReplicaManager;
@@ -14,7 +13,6 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.metadata.LeaderAndIsr;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
@@ -76,7 +74,7 @@ final class LogMocks {
                       case "leaderLogIfLocal" -> leads(partition) ? log : Option.empty();
                       case "leaderReplicaIdOpt" -> Option.apply(leader(partition).orElse(null));
                       case "getLeaderEpoch" ->
-                          Integer.parseInt(replica(partition).get("joined.epoch"));
+                          replica(partition).orElseThrow().joinedEpoch();
                       case "leaderIdIfLocal" ->
                           leads(partition) ? Option.apply(node) : Option.empty();
                       default -> throw internalAccess("partition." + called.getMethod().getName());
@@ -95,29 +93,21 @@ final class LogMocks {
   }
 
   private Option<UnifiedLog> log(TopicPartition partition) throws Exception {
-    try {
-      Map<String, String> replica = replica(partition);
-      return Option.apply(replica.containsKey("end") ? log(partition, replica) : null);
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof UnknownTopicOrPartitionException) {
-        return Option.empty();
-      }
-      throw e;
-    }
+    return Option.apply(replica(partition).map(it -> log(partition, it)).orElse(null));
   }
 
-  private Map<String, String> replica(TopicPartition partition) throws Exception {
-    return describeConfigs(ConfigResource.Type.UNKNOWN, "copy.%d.%s".formatted(node, partition));
+  private Optional<ReplicaState> replica(TopicPartition partition) throws Exception {
+    return ReplicaState.read(address, node, partition.topic(), partition.partition());
   }
 
-  private UnifiedLog log(TopicPartition partition, Map<String, String> replica) {
-    long end = Long.parseLong(replica.get("end"));
+  private UnifiedLog log(TopicPartition partition, ReplicaState replica) {
+    long end = replica.end();
     return Mockito.mock(
         UnifiedLog.class,
         called ->
             switch (called.getMethod().getName()) {
               case "logEndOffset" -> end;
-              case "logStartOffset" -> Long.parseLong(replica.get("start"));
+              case "logStartOffset" -> replica.start();
               case "config" ->
                   new LogConfig(describeConfigs(ConfigResource.Type.TOPIC, partition.topic()));
               case "highWatermark" -> Math.min(end, committed(partition));

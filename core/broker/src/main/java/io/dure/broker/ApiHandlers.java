@@ -25,7 +25,6 @@ import io.dure.broker.audit.ConfigChanges;
 import io.dure.broker.audit.GroupChanges;
 import io.dure.broker.audit.OffsetResets;
 import io.dure.broker.audit.TopicChanges;
-import io.dure.broker.config.AdminResourceHandler;
 import io.dure.broker.config.AlterConfigsApi;
 import io.dure.broker.config.DeadLetterTargets;
 import io.dure.broker.config.DescribeConfigsHandler;
@@ -329,9 +328,6 @@ public record ApiHandlers(
             topic(READ),
             new DescribeProducersHandler(cluster, partitions));
     // Settings
-    var configs =
-        new DescribeConfigsHandler(
-            cluster, settings.staticDefaults(), broker.configs(), broker.loggers());
     var replace = new AlterConfigsApi(settings.staticDefaults());
     var alter = new IncrementalAlterConfigsApi(settings.staticDefaults());
     Permission manual = cluster(ALTER).or(topic(WRITE, CREATE, DELETE));
@@ -346,7 +342,8 @@ public record ApiHandlers(
         .read(
             ApiKeys.DESCRIBE_CONFIGS,
             onSettings(DESCRIBE_CONFIGS),
-            new AdminResourceHandler(configs, table, cluster))
+            new DescribeConfigsHandler(
+                cluster, settings.staticDefaults(), broker.configs(), broker.loggers()))
         .change(
             ApiKeys.ALTER_CONFIGS,
             alterSettings,
