@@ -13,6 +13,7 @@ import io.dure.console.node.Doctor;
 import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
 import io.dure.console.node.History;
+import io.dure.console.node.LagProblems;
 import io.dure.console.node.LocalNode;
 import io.dure.console.records.NodeRecords;
 import io.dure.console.records.RecordEditor;
@@ -24,7 +25,6 @@ import io.dure.http.Page;
 import io.dure.http.login.Accounts;
 import io.dure.metadata.ClusterImage;
 import io.dure.rpc.AdminRequest.DescribeLagHistory;
-import io.dure.rpc.AdminRequest.ListLagProblems;
 import io.dure.rpc.ConsoleRequest;
 import io.dure.security.AclOperation;
 import java.io.IOException;
@@ -83,15 +83,15 @@ public final class Console implements AutoCloseable {
   }
 
   /** Returns the problems of all consumer groups. May block. */
-  public ListLagProblems.Response lagProblems() {
+  public LagProblems lagProblems() {
     lag.monitor().start();
-    ListLagProblems.Response found = lag.problems();
+    LagProblems found = lag.problems();
     if (gateway.isPresent() || lag.monitor().observedMs() >= LagDiagnosis.STUCK_MS) {
       return found;
     }
     // Without pages, the first request has started the observation, however old the broker is.
     int undecided = lag.suspects().size() - found.problems().size();
-    return new ListLagProblems.Response(
+    return new LagProblems(
         found.problems(), Math.max(0, undecided), found.notReady(), found.isIncomplete());
   }
 

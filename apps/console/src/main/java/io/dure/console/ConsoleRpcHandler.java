@@ -19,7 +19,6 @@ import io.dure.rpc.ConsoleRequest.Link;
 import io.dure.rpc.ConsoleRequest.Messages;
 import io.dure.rpc.ConsoleRequest.MetricsHistory;
 import io.dure.rpc.ConsoleRequest.OneRecord;
-import io.dure.rpc.ConsoleRequest.Records;
 import io.dure.rpc.ConsoleRequest.Rendered;
 import io.dure.rpc.ConsoleRequest.Replicas;
 import io.dure.rpc.ConsoleRequest.Search;
@@ -65,10 +64,6 @@ final class ConsoleRpcHandler {
           case Replicas it -> topic(it.topic()).map(topic -> replicas(topic, it));
           case Clients it -> Optional.of(new Rendered(ClientApi.local(nodeView, it.filter())));
           case Messages it -> id(it.partition()).flatMap(id -> search.messages(id, it));
-          case Records it ->
-              topic(it.topic())
-                  .flatMap(topic -> search.page(topic.id(), it, Search.Conditions.NONE))
-                  .map(page -> new Records.Response(page.parts()));
           case Search it ->
               topic(it.page().topic())
                   .flatMap(topic -> search.page(topic.id(), it.page(), it.conditions()));

@@ -20,6 +20,7 @@ import io.dure.base.TopicId;
 import io.dure.broker.request.ResourcePermission;
 import io.dure.console.FakeNode;
 import io.dure.console.node.Doctor;
+import io.dure.console.node.LagProblems;
 import io.dure.doctor.SampleBackup;
 import io.dure.metadata.Access;
 import io.dure.metadata.ConfigResource;
@@ -28,7 +29,6 @@ import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.backup.RestoredTopic;
 import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
-import io.dure.model.LagProblem;
 import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorPhase;
 import io.dure.model.MirrorRecovery;
@@ -98,8 +98,8 @@ final class AdminExamples {
   private static final SwitchMirror PROMOTE =
       new SwitchMirror("old", List.of(), false, false, List.of());
 
-  private static final AdminRequest.ListLagProblems.Response STUCK =
-      new AdminRequest.ListLagProblems.Response(
+  private static final LagProblems STUCK =
+      new LagProblems(
           List.of(new LagProblem(GROUP, LagProblem.Kind.STUCK, TOPIC, 0, 60_000)),
           0,
           List.of(),
@@ -139,14 +139,9 @@ final class AdminExamples {
     var createNew = new ResourcePermission(CREATE, ResourceType.TOPIC, "new");
     return List.of(
         of(_ -> new AdminRequest.DescribeNode(SELF), describe),
-        of(_ -> new AdminRequest.ListUnflushedTopics(SELF), describe),
         of(_ -> new AdminRequest.DescribeReplicas(SELF, List.of()), describe),
         of(_ -> new AdminRequest.ListTopicProducers(SELF, TOPIC), describe, topic(DESCRIBE)),
         of(AdminExamples::lagHistory, group(DESCRIBE), topic(DESCRIBE)),
-        new Example(
-            AdminExamples::lagProblems,
-            Set.of(describe, group(DESCRIBE), topic(DESCRIBE)),
-            Optional.of("STUCK")),
         of(_ -> new AdminRequest.RunCheckup(), describe, group(DESCRIBE), topic(DESCRIBE))
             .hiding("GROUP_STUCK"),
         of(_ -> new AdminRequest.ReadAuditLog(0, 1, Optional.empty(), Optional.empty(), 1), alter),
@@ -466,13 +461,5 @@ final class AdminExamples {
         .register(
             AdminRequest.DescribeLagHistory.class, (_, done) -> done.accept(Optional.of(history)));
     return new AdminRequest.DescribeLagHistory(GROUP, List.of(TOPIC));
-  }
-
-  private static AdminRequest<?> lagProblems(AuthorizationFixture fixture) {
-    fixture
-        .cluster
-        .handlersOf(SELF)
-        .register(AdminRequest.ListLagProblems.class, (_, done) -> done.accept(Optional.of(STUCK)));
-    return new AdminRequest.ListLagProblems();
   }
 }

@@ -44,7 +44,9 @@ class ReleasedSchemasTest {
     assertThat(lines)
         .as("a released format has changed; add a field with @Tag, or a record with a new @Id")
         .containsAll(Files.readAllLines(RELEASED));
-    assertThat(lines).as("the ID is reserved").noneMatch(it -> it.startsWith("request/9:"));
+    assertThat(lines)
+        .as("the ID is reserved")
+        .noneMatch(it -> it.matches("request/(9|101|133|204):.*"));
     if (Boolean.getBoolean("docs.rewrite")) {
       Files.write(RELEASED, lines);
     }

@@ -9,7 +9,6 @@ import io.dure.broker.request.ClientAddresses;
 import io.dure.broker.request.Cluster;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.TopicImage;
 import io.dure.runtime.Node;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.runtime.peer.BrokerRequests;
@@ -93,11 +92,6 @@ public record NodeCluster(
   @Override
   public Map<NodeId, Long> silentPeers() {
     return node.silentPeers();
-  }
-
-  @Override
-  public boolean acknowledgesUnflushed(TopicImage topic) {
-    return node.settingsOf(topic).acknowledgesUnflushed(topic.internal());
   }
 
   @Override

@@ -20,8 +20,6 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.QuotaEntity;
-import io.dure.metadata.TopicImage;
-import io.dure.metadata.TopicSettings;
 import io.dure.rpc.PeerRequest;
 import io.dure.rpc.TypedRequest;
 import io.dure.runtime.partition.api.Partitions.Leadership;
@@ -314,12 +312,6 @@ public final class FakeCluster implements Cluster {
   @Override
   public Map<NodeId, Long> silentPeers() {
     return unheard;
-  }
-
-  @Override
-  public boolean acknowledgesUnflushed(TopicImage topic) {
-    return TopicSettings.effective(topic, image, self(), Map.of())
-        .acknowledgesUnflushed(topic.internal());
   }
 
   @Override

@@ -5,22 +5,19 @@ import io.dure.base.TopicId;
 import io.dure.codec.Id;
 import io.dure.codec.Tag;
 import io.dure.model.LagPoint;
-import io.dure.model.LagProblem;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * The administrative requests that Kafka's protocol lacks. A client may send any of them to any
- * broker. Their IDs are 100 to 199.
+ * broker. Their IDs are 100 to 199, of which 101 and 133 are reserved.
  */
 public sealed interface AdminRequest<R> extends TypedRequest<R>
     permits BackupAdminRequest,
         MirrorAdminRequest,
         AdminRequest.NodeRequest,
         AdminRequest.DescribeLagHistory,
-        AdminRequest.ListLagProblems,
         AdminRequest.RunCheckup,
         AdminRequest.ReadAuditLog,
         AdminRequest.DescribeQueue,
@@ -73,12 +70,6 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
 
   @Id(100)
   record DescribeNode(NodeId node) implements NodeRequest<NodeStatus> {}
-
-  /** Requests the topics whose records the node acknowledges before it flushes them. */
-  @Id(101)
-  record ListUnflushedTopics(NodeId node) implements NodeRequest<ListUnflushedTopics.Response> {
-    public record Response(List<String> topics) {}
-  }
 
   /** Requests the state of the node's replicas of at most {@value #MAX_PARTITIONS} partitions. */
   @Id(102)
@@ -133,32 +124,6 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
 
     /** How long a committed offset has not changed while records were waiting. */
     public record Waiting(String topic, int partition, long offset, long durationMs) {}
-  }
-
-  /** Requests the problems of the consumer groups and topics that the client may describe. */
-  @Id(133)
-  record ListLagProblems() implements AdminRequest<ListLagProblems.Response> {
-    /**
-     * @param unexamined the number of lagging groups that could not be examined in time
-     * @param notReady the streams groups that have members and cannot run
-     * @param isIncomplete whether some groups could not be listed
-     */
-    public record Response(
-        List<LagProblem> problems,
-        int unexamined,
-        @Tag(0) List<String> notReady,
-        @Tag(1) boolean isIncomplete) {
-      /** Returns the part for a user who may describe these groups and topics. */
-      public Response filter(Predicate<String> groups, Predicate<String> topics) {
-        return new Response(
-            problems.stream()
-                .filter(it -> groups.test(it.group()) && topics.test(it.topic()))
-                .toList(),
-            unexamined,
-            notReady.stream().filter(groups).toList(),
-            isIncomplete);
-      }
-    }
   }
 
   /**

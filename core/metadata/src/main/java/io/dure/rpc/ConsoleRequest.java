@@ -9,7 +9,8 @@ import java.util.Optional;
 
 /**
  * The requests that consoles exchange so that each console can show the whole cluster. A node
- * reports only its own state, and all requests are read-only. Their IDs start at 200.
+ * reports only its own state, and all requests are read-only. Their IDs start at 200, and 204 is
+ * reserved.
  */
 public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
   /** JSON that the requesting console passes to the browser without parsing it. */
@@ -51,16 +52,12 @@ public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
       implements ConsoleRequest<Rendered> {}
 
   /**
-   * Requests a leader's share of a page of records: newest first from {@link From.Latest},
-   * otherwise oldest first.
+   * A leader's share of a page of records: newest first from {@link From.Latest}, otherwise oldest
+   * first.
    *
    * @param find the text that the key, the value or a header must contain; empty for all records
    */
-  @Id(204)
-  record Records(String topic, From from, int limit, String find, List<Part> parts)
-      implements ConsoleRequest<Records.Response> {
-    /** Partitions that the node cannot currently read are omitted. */
-    public record Response(List<PartitionPage> parts) {}
+  record Records(String topic, From from, int limit, String find, List<Part> parts) {
 
     /**
      * The request for one partition.
@@ -141,14 +138,11 @@ public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
     public record Response(String url, boolean loopback, @Tag(1) List<String> publicUrls) {}
   }
 
-  /**
-   * Requests a leader's share of the records that meet additional conditions. This is a separate
-   * request because an earlier release would ignore new fields of {@link Records}, and return
-   * records that do not match.
-   */
+  /** Requests the records of a page that meet the conditions. */
   @Id(220)
   record Search(Records page, Conditions conditions) implements ConsoleRequest<Search.Response> {
     /**
+     * @param parts omits the partitions that the node cannot currently read
      * @param decodeError why some values were searched as stored instead of as decoded text
      * @param fields for each field that was looked up, whether a record had it
      */

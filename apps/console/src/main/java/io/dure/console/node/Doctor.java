@@ -3,7 +3,6 @@ package io.dure.console.node;
 import io.dure.base.PartitionId;
 import io.dure.doctor.Finding;
 import io.dure.model.BackupStatus;
-import io.dure.rpc.AdminRequest.ListLagProblems;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +36,7 @@ public final class Doctor {
       List<Finding> findings, int brokers, int partitions, Optional<BackupStatus> backup) {}
 
   private final NodeView node;
-  private final Supplier<ListLagProblems.Response> lagProblems;
+  private final Supplier<LagProblems> lagProblems;
   private final Executor threads;
 
   /** Fair, so that a caller waits for at most two surveys. */
@@ -53,7 +52,7 @@ public final class Doctor {
    * @param lagProblems supplies the problems of all groups; may block
    * @param threads runs the requests to the other nodes, which block
    */
-  public Doctor(NodeView node, Supplier<ListLagProblems.Response> lagProblems, Executor threads) {
+  public Doctor(NodeView node, Supplier<LagProblems> lagProblems, Executor threads) {
     this.node = node;
     this.lagProblems = lagProblems;
     this.threads = threads;

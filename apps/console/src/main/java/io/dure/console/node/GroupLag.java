@@ -4,7 +4,6 @@ import io.dure.admin.LagDiagnosis;
 import io.dure.admin.StreamsDescription;
 import io.dure.base.NodeId;
 import io.dure.model.LagProblem;
-import io.dure.rpc.AdminRequest.ListLagProblems;
 import io.dure.rpc.ConsoleRequest.Backlog;
 import io.dure.rpc.ConsoleRequest.Backlogs;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
@@ -35,7 +34,7 @@ public final class GroupLag {
   private static final long PROBLEMS_TIMEOUT_MS = 2_000;
 
   private final NodeView nodeView;
-  private final CachedValue<ListLagProblems.Response> problems;
+  private final CachedValue<LagProblems> problems;
   private final GroupReader reader;
   private final LagMonitor monitor;
 
@@ -92,7 +91,7 @@ public final class GroupLag {
   }
 
   /** Returns the consumer groups that are stuck, far behind or not ready. */
-  public ListLagProblems.Response problems() {
+  public LagProblems problems() {
     return problems.get(this::findProblems);
   }
 
@@ -111,7 +110,7 @@ public final class GroupLag {
         .toList();
   }
 
-  private ListLagProblems.Response findProblems() {
+  private LagProblems findProblems() {
     List<GroupReader.Group> suspects = suspects();
     long nowMs = nodeView.wallMs();
     var found = new ArrayList<LagProblem>();
@@ -131,7 +130,7 @@ public final class GroupLag {
         listing.groups().stream()
             .filter(it -> it.state().equals(StreamsDescription.NOT_READY))
             .map(GroupReader.Group::id);
-    return new ListLagProblems.Response(
+    return new LagProblems(
         found, suspects.size() - examined, notReady.sorted().toList(), !listing.isComplete());
   }
 

@@ -7,7 +7,6 @@ import io.dure.metadata.TopicImage;
 import io.dure.model.BackupStatus;
 import io.dure.rpc.AdminRequest.DescribeBalance;
 import io.dure.rpc.AdminRequest.DescribeNode;
-import io.dure.rpc.AdminRequest.ListLagProblems;
 import io.dure.rpc.BackupAdminRequest.DescribeBackup;
 import io.dure.rpc.BackupAdminRequest.DescribeTiers;
 import io.dure.rpc.BalanceReport;
@@ -36,7 +35,7 @@ record Survey(
     ClusterImage image,
     Optional<NodeView.Quorum> quorum,
     Map<NodeId, NodeReport> nodes,
-    Optional<ListLagProblems.Response> lag,
+    Optional<LagProblems> lag,
     Optional<BackupStatus> backup,
     Optional<DescribeTiers.Response> tiers,
     Optional<List<MirrorReport>> mirrors,
@@ -57,8 +56,7 @@ record Survey(
    *
    * @param threads runs the requests, which block
    */
-  static Survey of(
-      NodeView node, Supplier<ListLagProblems.Response> lagProblems, Executor threads) {
+  static Survey of(NodeView node, Supplier<LagProblems> lagProblems, Executor threads) {
     ClusterImage image = node.image();
     Optional<NodeView.Quorum> quorum = node.quorum();
     Optional<NodeId> controller = quorum.flatMap(NodeView.Quorum::leader);

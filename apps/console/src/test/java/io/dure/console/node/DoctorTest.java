@@ -20,7 +20,6 @@ import io.dure.model.BalanceOutlook;
 import io.dure.model.LagProblem;
 import io.dure.model.MirrorPhase;
 import io.dure.model.QueueProblem;
-import io.dure.rpc.AdminRequest.ListLagProblems;
 import io.dure.rpc.BackupAdminRequest.DescribeTiers;
 import io.dure.rpc.CompactionBacklog;
 import io.dure.rpc.CorruptRange;
@@ -43,12 +42,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DoctorTest {
   private static final Doctor.Visibility ALL =
       new Doctor.Visibility(_ -> true, _ -> true, _ -> true);
-  private static final ListLagProblems.Response NO_LAG =
-      new ListLagProblems.Response(List.of(), 0, List.of(), false);
+  private static final LagProblems NO_LAG = new LagProblems(List.of(), 0, List.of(), false);
   private static final List<NodeId> THREE = List.of(NodeId.of(1), NodeId.of(2), NodeId.of(3));
 
   private final FakeNode node = new FakeNode();
-  private Supplier<ListLagProblems.Response> lag = () -> NO_LAG;
+  private Supplier<LagProblems> lag = () -> NO_LAG;
   private final Doctor doctor = new Doctor(node, () -> lag.get(), Runnable::run);
 
   DoctorTest() {
@@ -281,7 +279,7 @@ class DoctorTest {
       stuck.add(new LagProblem(name[0], LagProblem.Kind.STUCK, name[1], 0, 60_000));
       queues.add(new QueueProblem(name[0], name[1] + "-0", Optional.of("It is blocked."), 0));
     }
-    lag = () -> new ListLagProblems.Response(stuck, 0, List.of("hidden"), false);
+    lag = () -> new LagProblems(stuck, 0, List.of("hidden"), false);
     node.queueProblems = queues;
     var restricted =
         new Doctor.Visibility(it -> !it.equals("hidden"), it -> !it.equals("hidden"), _ -> false);

@@ -4,7 +4,6 @@ import io.dure.base.NodeId;
 import io.dure.broker.NodeClient;
 import io.dure.console.Console;
 import io.dure.rpc.AdminRequest.DescribeLagHistory;
-import io.dure.rpc.AdminRequest.ListLagProblems;
 import io.dure.rpc.ConsoleRequest;
 import io.dure.rpc.TypedRequest;
 import io.dure.runtime.peer.RequestHandlers;
@@ -59,7 +58,6 @@ public final class ConsoleRpcClient {
       register(handlers, (Class<ConsoleRequest<Object>>) type, console::handle);
     }
     register(handlers, DescribeLagHistory.class, it -> Optional.of(console.lagHistory(it)));
-    register(handlers, ListLagProblems.class, _ -> Optional.of(console.lagProblems()));
   }
 
   private <R, Q extends TypedRequest<R>> void register(

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.broker.request.Denial;
 import io.dure.console.FakeNode;
 import io.dure.console.node.Doctor;
+import io.dure.console.node.LagProblems;
 import io.dure.metadata.Access;
-import io.dure.rpc.AdminRequest.ListLagProblems;
 import io.dure.rpc.AdminRequest.RunCheckup;
 import io.dure.wire.WireError;
 import java.util.ArrayDeque;
@@ -22,9 +22,7 @@ class CheckupRequestsTest {
   private final CheckupRequests requests =
       new CheckupRequests(
           new Doctor(
-              new FakeNode(),
-              () -> new ListLagProblems.Response(List.of(), 0, List.of(), false),
-              Runnable::run),
+              new FakeNode(), () -> new LagProblems(List.of(), 0, List.of(), false), Runnable::run),
           threads::add);
 
   private void send() {

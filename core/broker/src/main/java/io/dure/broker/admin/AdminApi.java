@@ -25,7 +25,6 @@ import io.dure.rpc.AdminRequest.DropAuthority;
 import io.dure.rpc.AdminRequest.GiveUpRecords;
 import io.dure.rpc.AdminRequest.ListJoinTokens;
 import io.dure.rpc.AdminRequest.ListTopicProducers;
-import io.dure.rpc.AdminRequest.ListUnflushedTopics;
 import io.dure.rpc.AdminRequest.NodeRequest;
 import io.dure.rpc.AdminRequest.RevokeJoinToken;
 import io.dure.rpc.AdminRequest.UseAuthority;
@@ -63,7 +62,6 @@ public record AdminApi(
   public void addTo(Operations table) {
     table
         .read(DescribeNode.class, cluster(DESCRIBE), this::status)
-        .read(ListUnflushedTopics.class, cluster(DESCRIBE), this::forward)
         .read(DescribeReplicas.class, cluster(DESCRIBE), this::forward)
         .read(ListTopicProducers.class, cluster(DESCRIBE).and(topic(DESCRIBE)), this::producers)
         .read(

@@ -13,7 +13,6 @@ import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.AdminRequest.DescribeReplicas;
 import io.dure.rpc.AdminRequest.GiveUpRecords;
 import io.dure.rpc.AdminRequest.ListTopicProducers;
-import io.dure.rpc.AdminRequest.ListUnflushedTopics;
 import io.dure.rpc.AdminRequest.NodeRequest;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.NodeStatus;
@@ -67,8 +66,6 @@ public final class ClusterReports {
         DescribeNode.class,
         (_, respond) -> blocking.execute(() -> respond.accept(Optional.of(status.get()))));
     handlers.register(
-        ListUnflushedTopics.class, (_, respond) -> respond.accept(Optional.of(unflushedTopics())));
-    handlers.register(
         DescribeReplicas.class,
         (request, respond) -> home.execute(() -> describe(request, respond)));
     handlers.register(GiveUpRecords.class, this::giveUp);
@@ -111,14 +108,6 @@ public final class ClusterReports {
             .orElse(List.of());
     int max = ListTopicProducers.MAX_PRODUCERS;
     return new ListTopicProducers.Response(all.stream().limit(max).toList(), all.size() > max);
-  }
-
-  private ListUnflushedTopics.Response unflushedTopics() {
-    return new ListUnflushedTopics.Response(
-        cluster.image().topics().stream()
-            .filter(cluster::acknowledgesUnflushed)
-            .map(TopicImage::name)
-            .toList());
   }
 
   private void giveUp(GiveUpRecords request, Consumer<Optional<GiveUpRecords.Response>> respond) {

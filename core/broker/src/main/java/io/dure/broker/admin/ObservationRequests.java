@@ -7,16 +7,12 @@ import static io.dure.security.AclOperation.DESCRIBE;
 
 import io.dure.base.NodeId;
 import io.dure.broker.operation.Operations;
-import io.dure.broker.operation.Permission;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.CompletionCounter;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.RequestContext;
-import io.dure.metadata.Access;
 import io.dure.metadata.BrokerImage;
-import io.dure.rpc.AdminRequest;
 import io.dure.rpc.AdminRequest.DescribeLagHistory;
-import io.dure.rpc.AdminRequest.ListLagProblems;
 import io.dure.rpc.AdminRequest.ReadAuditLog;
 import io.dure.rpc.PeerRequest;
 import io.dure.rpc.TypedRequest;
@@ -39,21 +35,9 @@ public record ObservationRequests(Cluster cluster) {
     table
         .read(DescribeLagHistory.class, group(DESCRIBE).and(topic(DESCRIBE)), this::lagHistory)
         .read(
-            ListLagProblems.class,
-            Permission.cluster(DESCRIBE).and(group(DESCRIBE)).and(topic(DESCRIBE)),
-            (request, context, done, rejected) ->
-                askMonitor(
-                    request, context, all -> done.accept(visible(all, context.access())), rejected))
-        .read(
             ReadAuditLog.class,
             ADMINISTRATOR,
             (request, context, done, _) -> readAuditLogs(request, context, done));
-  }
-
-  private static ListLagProblems.Response visible(ListLagProblems.Response all, Access access) {
-    return all.filter(
-        group -> access.allowsQuietly(DESCRIBE, ResourceType.GROUP, group),
-        topic -> access.allowsQuietly(DESCRIBE, ResourceType.TOPIC, topic));
   }
 
   private void lagHistory(
@@ -70,10 +54,10 @@ public record ObservationRequests(Cluster cluster) {
   }
 
   /** The monitor belongs to this node's console, which handles requests off the event loops. */
-  private <R> void askMonitor(
-      AdminRequest<R> request,
+  private void askMonitor(
+      DescribeLagHistory request,
       RequestContext context,
-      Consumer<R> done,
+      Consumer<DescribeLagHistory.Response> done,
       Consumer<Denial> rejected) {
     var timeout = new Denial(WireError.REQUEST_TIMED_OUT, "Timed out measuring the lag.");
     send(

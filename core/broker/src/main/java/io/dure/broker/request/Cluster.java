@@ -5,7 +5,6 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.TopicImage;
 import io.dure.rpc.PeerRequest.Kafka;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.runtime.peer.BrokerRequests;
@@ -83,9 +82,6 @@ public interface Cluster {
 
   /** Returns the peers that have exited or withdrawn within this time, and have not returned. */
   Set<NodeId> peersLostWithin(long ms);
-
-  /** Returns true if local replicas of the topic acknowledge records before flushing them. */
-  boolean acknowledgesUnflushed(TopicImage topic);
 
   /** Returns the monotonic time in milliseconds, for deadlines. */
   long nowMs();

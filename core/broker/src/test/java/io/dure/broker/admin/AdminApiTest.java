@@ -14,7 +14,6 @@ import io.dure.broker.request.ResourcePermission;
 import io.dure.codec.FieldWriter;
 import io.dure.memory.Budget;
 import io.dure.memory.MemoryUse;
-import io.dure.metadata.MetadataRecord.TopicConfigured;
 import io.dure.pki.ClusterCa;
 import io.dure.pki.JoinToken;
 import io.dure.rpc.AdminRequest;
@@ -194,14 +193,6 @@ class AdminApiTest {
         .containsExactly(
             Map.entry(
                 open, new ReplicaReport(5, 4, 1, 70, 700, Optional.empty(), Optional.empty())));
-  }
-
-  @Test
-  void topicsThatSkipTheFlushAreListed() {
-    var clicks = cluster.topic("clicks", 1);
-    cluster.write(new TopicConfigured(clicks, "durability", Optional.of("replicated")));
-
-    assertThat(call(new AdminRequest.ListUnflushedTopics(SELF)).topics()).containsExactly("clicks");
   }
 
   @Test

@@ -29,7 +29,6 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirrorImage;
 import io.dure.metadata.MirroredPartition;
-import io.dure.metadata.TopicImage;
 import io.dure.mirror.core.MirrorTiming;
 import io.dure.mirror.source.MirrorServices;
 import io.dure.mirror.source.SourcePartition;
@@ -419,11 +418,6 @@ final class MirrorFixture implements Cluster, BrokerRequests {
   @Override
   public Map<NodeId, Long> silentPeers() {
     return Map.of();
-  }
-
-  @Override
-  public boolean acknowledgesUnflushed(TopicImage topic) {
-    return false;
   }
 
   @Override

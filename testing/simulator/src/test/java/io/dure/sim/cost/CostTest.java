@@ -17,8 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class CostTest {
   /** The server's console handles these, with other requests or from the audit file. */
-  private static final Set<String> OF_THE_CONSOLE =
-      Set.of("DescribeLagHistory", "ListLagProblems", "ReadAuditLog");
+  private static final Set<String> OF_THE_CONSOLE = Set.of("DescribeLagHistory", "ReadAuditLog");
 
   private static final Set<String> SAMPLE =
       Set.of(

@@ -119,7 +119,6 @@ final class RequestScenarios {
         "maxVersionLevel",
         Feature.DURE_VERSION.max());
     requests.send(new AdminRequest.DescribeNode(FIRST));
-    requests.send(new AdminRequest.ListUnflushedTopics(FIRST));
     requests.send(
         new AdminRequest.DescribeReplicas(
             FIRST, List.of(new AdminRequest.DescribeReplicas.Partition(TOPIC, 0))));
