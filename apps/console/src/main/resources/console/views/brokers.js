@@ -155,7 +155,7 @@ function one(main, id, values, state) {
     const buttons = broker && mayAlter ? ACTIONS[broker.mode] : null;
     const button = name => h('button', {id: name, onclick: () => act(name, broker, brokers)}, t('br_' + name));
     fill(actions, buttons?.map(button));
-    // A broker that reports no version is offline, or its release cannot answer for another console.
+    // A broker that reports no version is offline.
     settings.hidden = !maySeeSettings || !broker?.version;
     if (!broker) return t('br_unknown', {id});
     return Object.entries(FACTS)

@@ -83,7 +83,7 @@ public final class Console implements AutoCloseable {
   }
 
   /** Returns the problems of all consumer groups. May block. */
-  public LagProblems lagProblems() {
+  private LagProblems lagProblems() {
     lag.monitor().start();
     LagProblems found = lag.problems();
     if (gateway.isPresent() || lag.monitor().observedMs() >= LagDiagnosis.STUCK_MS) {

@@ -143,7 +143,7 @@ public final class FakeAdmin implements ClusterClient {
                 Map.of(1, new BalanceReport.Load(5L << 30, 1 << 20)),
                 Collections.nCopies(node.plannedMoves, move),
                 List.of(),
-                Optional.of(node.outlook));
+                node.outlook);
           }
           default -> throw new Rejected("the fake does not support " + request);
         };

@@ -392,9 +392,7 @@ public final class FakeNode
     }
     if (request instanceof AdminRequest.DescribeBalance) {
       return Optional.of(
-          (R)
-              new BalanceReport(
-                  true, Map.of(), Map.of(), List.of(), List.of(), Optional.of(outlook)));
+          (R) new BalanceReport(true, Map.of(), Map.of(), List.of(), List.of(), outlook));
     }
     if (request instanceof BackupRequest.MeasureTiers) {
       return Optional.of((R) new BackupAdminRequest.DescribeTiers.Response(Map.of()));
@@ -430,7 +428,7 @@ public final class FakeNode
         Optional.empty(),
         certificateEndsMs.map(endsMs -> endsMs - wallMs),
         queueProblems,
-        Optional.of("0.2.0"),
+        "0.2.0",
         List.of(),
         Optional.ofNullable(compaction.get(node)),
         corruptRanges.getOrDefault(node, List.of()),

@@ -88,7 +88,7 @@ record NodeStatusReader(
         flushP99Ms.get(),
         tls.map(certificates -> certificates.expiresMs() - wallMs),
         List.copyOf(queues),
-        Optional.of(Version.TEXT),
+        Version.TEXT,
         peers.failures(),
         compaction.join(),
         all.stream()

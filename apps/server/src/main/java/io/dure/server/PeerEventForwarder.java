@@ -159,7 +159,7 @@ final class PeerEventForwarder implements PeerEvents {
 
   @Override
   public Optional<UUID> missingProcess(PeerHello peer) {
-    // Brokers of earlier releases do not send the incarnations recorded in their data directory.
+    // A node that claims an ID has no history yet.
     return peer.dataDirectoryHistory().processes().isEmpty()
         ? Optional.empty()
         : opened.flatMap(here -> here.findMissingProcess(peer.node(), peer.dataDirectoryHistory()));

@@ -29,6 +29,7 @@ import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.backup.RestoredTopic;
 import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
+import io.dure.model.LagProblem;
 import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorPhase;
 import io.dure.model.MirrorRecovery;

@@ -9,6 +9,7 @@ import io.dure.rpc.RequestCodec;
 import io.dure.rpc.TypedRequest;
 import io.dure.runtime.peer.PeerMessage;
 import java.io.IOException;
+import java.lang.invoke.MethodType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -30,6 +31,7 @@ class ReleasedSchemasTest {
   private static final Path RELEASED = Path.of("src/test/resources/released-schemas.txt");
 
   private final Set<String> lines = new TreeSet<>();
+  private final Set<String> required = new TreeSet<>();
 
   @Test
   void releasedFormatsAreUnchanged() throws IOException, ClassNotFoundException {
@@ -44,6 +46,9 @@ class ReleasedSchemasTest {
     assertThat(lines)
         .as("a released format has changed; add a field with @Tag, or a record with a new @Id")
         .containsAll(Files.readAllLines(RELEASED));
+    assertThat(required)
+        .as("only a released field may be required")
+        .isSubsetOf(Files.readAllLines(RELEASED));
     assertThat(lines)
         .as("the ID is reserved")
         .noneMatch(it -> it.matches("request/(9|101|133|204):.*"));
@@ -94,6 +99,12 @@ class ReleasedSchemasTest {
     }
   }
 
+  private static Type boxed(RecordComponent field) {
+    return field.getType().isPrimitive()
+        ? MethodType.methodType(field.getType()).wrap().returnType()
+        : field.getGenericType();
+  }
+
   private String describeRecord(String path, Class<?> record) {
     List<String> untagged = new ArrayList<>();
     for (RecordComponent field : record.getRecordComponents()) {
@@ -102,7 +113,12 @@ class ReleasedSchemasTest {
         untagged.add(describe(path + "." + untagged.size(), field.getGenericType()));
       } else {
         String tagged = path + "#" + tag.value();
-        lines.add(tagged + ": " + describe(tagged, field.getGenericType()));
+        String type = describe(tagged, tag.required() ? boxed(field) : field.getGenericType());
+        String line = tagged + ": " + (tag.required() ? "Optional[" + type + "]" : type);
+        lines.add(line);
+        if (tag.required()) {
+          required.add(line);
+        }
       }
     }
     lines.add(path + ": " + untagged);

@@ -111,12 +111,10 @@ public final class BackupCheck {
   private static Optional<Finding> check(BackupStatus status) {
     if (status.url().isEmpty() || status.newest().isEmpty()) {
       return Optional.empty();
-    } else if (status.health().isEmpty()) {
-      // A warning would stop a rolling upgrade that waits for a healthy cluster.
-      return Optional.of(Finding.of(Code.BACKUP_CHECK_UNSUPPORTED, Severity.LOW));
     }
     Optional<Finding> failing =
-        failure(Code.BACKUP_CHECK_FAILING, status.health().get().checkProblem(), status);
+        failure(
+            Code.BACKUP_CHECK_FAILING, status.health().flatMap(BackupHealth::checkProblem), status);
     if (failing.isPresent()) {
       return failing;
     } else if (checkAgeMs(status).isEmpty()) {

@@ -237,7 +237,7 @@ final class EnglishFindings {
       case BALANCE_UNKNOWN ->
           new FindingText(
               "It is unknown whether the disks have room for a repair.",
-              "Check again in a minute. The controller needs the sizes of the partitions, and all brokers need release 0.4.0 or later.");
+              "Check again in a minute. The controller needs the sizes of the partitions.");
       case DISK_FULL ->
           new FindingText(
               "The disk of broker {broker} is {percent}% full ({folder}).",
@@ -515,10 +515,6 @@ final class EnglishFindings {
       case BACKUP_CHECK_OLD ->
           new FindingText(
               "The backup was last checked for missing objects {time} ago.", SEE_BACKUP);
-      case BACKUP_CHECK_UNSUPPORTED ->
-          new FindingText(
-              "The backup was not checked for missing objects, because the controller runs an earlier release.",
-              "Complete the upgrade, or run: " + DURE + " backup verify");
       case BACKUP_PURGE_PENDING ->
           new FindingText(
               "The backup still has the records of {count} purged {count:topic|topics} after {time}.",

@@ -119,7 +119,6 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     BACKUP_CHECK_FAILING,
     BACKUP_UNCHECKED,
     BACKUP_CHECK_OLD,
-    BACKUP_CHECK_UNSUPPORTED,
     BACKUP_PURGE_PENDING,
     BACKUP_NEEDS_LOCATION,
     BACKUP_POINTS_MISSING,

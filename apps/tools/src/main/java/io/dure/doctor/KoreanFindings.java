@@ -207,9 +207,7 @@ final class KoreanFindings {
               "브로커 {brokers}의 송신량이 많지만 최근에 리더를 교환했습니다.",
               "조치할 필요가 없습니다. 불균형이 계속되면 약 한 시간 안에 다시 조정합니다.");
       case BALANCE_UNKNOWN ->
-          new FindingText(
-              "디스크에 복구할 여유가 있는지 알 수 없습니다.",
-              "1분 뒤에 다시 확인하세요. 컨트롤러가 파티션 크기를 받아야 하고, 모든 브로커가 0.4.0 이상이어야 합니다.");
+          new FindingText("디스크에 복구할 여유가 있는지 알 수 없습니다.", "1분 뒤에 다시 확인하세요. 컨트롤러가 파티션 크기를 받아야 합니다.");
       case DISK_FULL ->
           new FindingText(
               "브로커 {broker}의 디스크 사용률이 {percent}%입니다({folder}).",
@@ -448,10 +446,6 @@ final class KoreanFindings {
       case BACKUP_CHECK_FAILING -> new FindingText("백업의 누락 객체 검사가 실패하고 있습니다.", "{detail}");
       case BACKUP_UNCHECKED -> new FindingText("컨트롤러가 아직 백업의 누락 객체를 검사하지 않았습니다.", SEE_BACKUP);
       case BACKUP_CHECK_OLD -> new FindingText("백업의 누락 객체를 마지막으로 검사한 것이 {time} 전입니다.", SEE_BACKUP);
-      case BACKUP_CHECK_UNSUPPORTED ->
-          new FindingText(
-              "컨트롤러가 이전 릴리스여서 백업의 누락 객체를 검사하지 못했습니다.",
-              "업그레이드를 완료하거나 다음을 실행하세요: " + DURE + " backup verify");
       case BACKUP_PURGE_PENDING ->
           new FindingText("영구 삭제한 토픽 {count}개의 레코드가 {time} 후에도 백업에 남아 있습니다.", SEE_BACKUP);
       case BACKUP_NEEDS_LOCATION ->

@@ -63,7 +63,6 @@ public final class Procedures {
           "docs/operate/balancing.md#warnings";
       case LEADERS_UNEVEN, BROKER_EMPTY -> "docs/operate/balancing.md";
       case UPGRADE_NOT_FINALIZED -> "docs/operate/upgrade.md#finalizing-the-upgrade";
-      case BACKUP_CHECK_UNSUPPORTED -> "docs/operate/upgrade.md#rolling-upgrade";
       case ONE_VOTER -> "docs/deploy/cluster.md#metadata-quorum";
       case MIN_INSYNC_BELOW_MAJORITY -> "docs/deploy/cluster.md#restarting-and-stopping-brokers";
       case WRITES_ON_ONE_DISK, TWO_REPLICAS, BOTH_REPLICAS_REQUIRED ->

@@ -116,11 +116,6 @@ class BackupCheckTest {
         .startsWith("MEDIUM The controller has not yet checked");
     backup.checkAgeMs = Optional.of(7 * 3_600_000L);
     assertThat(findings(backup)).singleElement().asString().contains("MEDIUM", "7h ago");
-    backup.isEarlierRelease = true;
-    assertThat(findings(backup))
-        .singleElement()
-        .asString()
-        .startsWith("LOW The backup was not checked");
   }
 
   @Test

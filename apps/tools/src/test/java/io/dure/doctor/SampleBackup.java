@@ -24,7 +24,6 @@ public final class SampleBackup {
   public long purgeAgeMs;
   public int missingPoints;
   public int unavailableTopics;
-  public boolean isEarlierRelease;
   private final List<BackupHealth.Damage> damage = new ArrayList<>();
   private Optional<String> url = Optional.of("s3://bucket/id");
   private Optional<BackupStatus.Point> newest = Optional.empty();
@@ -107,6 +106,6 @@ public final class SampleBackup {
             expiryProblem,
             restore,
             List.of(),
-            url.filter(_ -> !isEarlierRelease).map(_ -> health())));
+            url.map(_ -> health())));
   }
 }

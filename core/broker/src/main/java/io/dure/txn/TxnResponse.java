@@ -12,8 +12,7 @@ import java.util.Optional;
 public sealed interface TxnResponse {
   /**
    * The error for a transaction of version 2 that has timed out, whereas PRODUCER_FENCED means that
-   * the producer was replaced. The handlers translate it for their client. A partition leader of
-   * release 0.3.0 passes it on, which every client understands.
+   * the producer was replaced. The handlers translate it for their client.
    */
   WireError TIMED_OUT = WireError.INVALID_PRODUCER_EPOCH;
 

@@ -143,14 +143,15 @@ public record KafkaExchange(Socket socket, String clientId) implements Closeable
     body(exchange(frame(new ApiVersionsRequestData(), 0, clientId)));
   }
 
-  /** Returns whether the broker supports a feature. False for Kafka before 3.9. */
-  public boolean supports(String feature) throws IOException {
+  /** Returns the highest level of a feature that the broker supports; 0 for Kafka before 3.9. */
+  public int maxLevel(String feature) throws IOException {
     var request =
         new ApiVersionsRequestData().setClientSoftwareName("dure").setClientSoftwareVersion("0");
     try {
-      return ((ApiVersionsResponseData) send(4, request)).supportedFeatures().find(feature) != null;
+      var range = ((ApiVersionsResponseData) send(4, request)).supportedFeatures().find(feature);
+      return range == null ? 0 : range.maxVersion();
     } catch (NotKafkaException rejectedInVersionZero) {
-      return false;
+      return 0;
     }
   }
 

@@ -145,6 +145,19 @@ final class FieldTypes {
         Optional.of(Optional.empty()));
   }
 
+  /** Returns a type with the encoding of an Optional that has a value. */
+  static FieldType present(FieldType element) {
+    return new Plain<>(
+        (out, value) -> element.write(value, out.bool(true)),
+        in -> {
+          if (!in.bool()) {
+            throw new MalformedData("a required field is empty");
+          }
+          return element.read(in);
+        },
+        Optional.empty());
+  }
+
   private static FieldType collectionOf(
       FieldType element, Function<List<Object>, Collection<Object>> finish) {
     return new Plain<Collection<Object>>(

@@ -28,6 +28,7 @@ final class RecordType implements FieldType {
   private final RecordCall constructor;
   private final List<Field> untagged = new ArrayList<>();
   private final Map<Integer, Field> tagged = new TreeMap<>();
+  private final List<Field> required = new ArrayList<>();
 
   /** The constructor's arguments before anything is read. */
   private final Object[] absentValues;
@@ -53,18 +54,25 @@ final class RecordType implements FieldType {
 
   private void add(int index, RecordComponent component) {
     Method accessor = component.getAccessor();
+    Tag tag = component.getAnnotation(Tag.class);
+    FieldType declared = FieldTypes.of(component.getGenericType());
+    boolean isRequired = tag != null && tag.required();
     var field =
         new Field(
-            index, accessor, RecordCall.of(accessor), FieldTypes.of(component.getGenericType()));
-    Tag tag = component.getAnnotation(Tag.class);
+            index,
+            accessor,
+            RecordCall.of(accessor),
+            isRequired ? FieldTypes.present(declared) : declared);
     if (tag == null) {
       untagged.add(field);
-    } else if (field.type.absentValue().isEmpty()) {
-      throw new IllegalArgumentException(field.accessor + " is tagged and must be an Optional");
     } else if (tagged.put(tag.value(), field) != null) {
-      throw new IllegalArgumentException(field.accessor + " has the duplicate tag " + tag.value());
+      throw new IllegalArgumentException(accessor + " has the duplicate tag " + tag.value());
+    } else if (isRequired) {
+      required.add(field);
+    } else if (declared.absentValue().isEmpty()) {
+      throw new IllegalArgumentException(accessor + " is tagged and must be an Optional");
     } else {
-      absentValues[index] = field.type.absentValue().orElseThrow();
+      absentValues[index] = declared.absentValue().orElseThrow();
     }
   }
 
@@ -96,6 +104,11 @@ final class RecordType implements FieldType {
       if (field != null) {
         values[field.index] = field.type.read(value);
         value.requireEnd();
+      }
+    }
+    for (Field field : required) {
+      if (values[field.index] == null) {
+        throw new MalformedData(type.getSimpleName() + " lacks " + field.accessor.getName());
       }
     }
     try {

@@ -13,4 +13,10 @@ import java.lang.annotation.Target;
 @Target(ElementType.RECORD_COMPONENT)
 public @interface Tag {
   int value();
+
+  /**
+   * Whether a record without the field is malformed. A field that was released as an {@code
+   * Optional} may become required once every supported release sets it. Its encoding is unchanged.
+   */
+  boolean required() default false;
 }

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
  * @param expiryProblem why expired or purged objects could not be deleted
  * @param restore the current or most recent restore into this cluster
  * @param settingNotices the settings that differ between the nodes, each with its remedy
- * @param health empty without a {@code backup.url}, or if the controller runs release 0.2.0
+ * @param health empty without a {@code backup.url}
  */
 public record BackupStatus(
     NodeId controller,

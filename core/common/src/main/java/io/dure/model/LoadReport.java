@@ -4,7 +4,7 @@ import io.dure.base.PartitionId;
 import io.dure.codec.Tag;
 
 /**
- * The size and traffic of one replica. The tagged values are 0 from release 0.3.0.
+ * The size and traffic of one replica.
  *
  * @param bytesPerSecond the recent average write rate
  * @param fetchedBytesPerSecond the average rate at which consumers and queues read from the leader

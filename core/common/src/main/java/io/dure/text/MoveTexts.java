@@ -67,12 +67,6 @@ public enum MoveTexts {
         "SENT_BYTES_UNEVEN",
         "uneven traffic: broker %s sends %s KiB/s and broker %s sends %s KiB/s",
         "트래픽 불균형: 브로커 %s 송신 %s KiB/s, 브로커 %s 송신 %s KiB/s");
-    // The reason of a controller of release 0.3.0.
-    add(
-        "TRAFFIC_UNEVEN",
-        "uneven traffic: leaders on broker %s receive %s kB/s and leaders on broker %s"
-            + " receive %s kB/s",
-        "트래픽 불균형: 브로커 %s의 리더에 %s kB/s, 브로커 %s의 리더에 %s kB/s");
   }
 
   private static void add(String code, String english, String korean) {

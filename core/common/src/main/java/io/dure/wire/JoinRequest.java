@@ -38,7 +38,7 @@ public final class JoinRequest {
 
     /**
      * The member cannot verify the token at the moment, and the new node retries. The frame is
-     * empty, which causes earlier releases to retry as well.
+     * empty.
      *
      * @param reason the reason for the member's log
      */

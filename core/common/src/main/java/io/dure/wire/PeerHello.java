@@ -25,15 +25,12 @@ import java.util.function.Consumer;
  * @param voters the voters of the metadata quorum; empty until the node has learned them
  * @param features the features that the node's software supports
  * @param wallMs the node's wall-clock time when the handshake was sent; see {@link #at}
- * @param dataDirectoryHistory the processes that have used the node's data directory. Nodes of
- *     earlier releases send neither this field nor {@code missing}, and ignore both.
+ * @param dataDirectoryHistory the processes that have used the node's data directory.
  * @param missing a process of the receiving node that is not recorded in that node's data directory
- * @param furtherListeners the node's client-only listeners. Nodes of earlier releases have none and
- *     ignore this field.
- * @param configuredClusterId the node's {@code cluster.id} setting. Nodes of earlier releases do
- *     not send this field and ignore it.
+ * @param furtherListeners the node's client-only listeners.
+ * @param configuredClusterId the node's {@code cluster.id} setting.
  * @param members the addresses that the other brokers of the node's cluster have registered, as far
- *     as the node knows them. Nodes of earlier releases do not send this field and ignore it.
+ *     as the node knows them.
  * @param versions the peer protocol versions that the node supports
  * @param forReplication whether the request opens a replication connection rather than the control
  *     connection

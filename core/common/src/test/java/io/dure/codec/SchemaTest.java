@@ -82,6 +82,23 @@ class SchemaTest {
         .isEqualTo(new Extended(1, "a", 0, Optional.empty()));
   }
 
+  record Required(int epoch, String name, @Tag(value = 7, required = true) Released parent) {}
+
+  @Test
+  void requiredFieldIsEncodedAsTheOptionalThatItReplaces() {
+    var optional = new Extended(1, "a", 0, Optional.of(new Released(2, "b")));
+    var required = new Required(1, "a", new Released(2, "b"));
+    assertThat(convert(optional, Required.class)).isEqualTo(required);
+    assertThat(convert(required, Extended.class)).isEqualTo(optional);
+  }
+
+  @Test
+  void recordWithoutARequiredFieldIsMalformed() {
+    assertThatThrownBy(() -> convert(new Released(1, "a"), Required.class))
+        .isExactlyInstanceOf(MalformedData.class)
+        .hasMessageContaining("lacks parent");
+  }
+
   @Test
   void unknownIdIsDistinguishedFromCorruption() {
     assertThatThrownBy(() -> Schema.of(Shape.class).decode(ByteBuffer.wrap(new byte[] {2, 0})))

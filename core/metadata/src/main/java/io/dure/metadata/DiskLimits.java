@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * How full the disks of the live brokers may become. A broker without a report has no limit: it
- * runs release 0.3.0, or its file system has no size.
+ * How full the disks of the live brokers may become. A broker without a report has no limit: its
+ * file system has no size.
  *
  * @param isShared whether all brokers have one file system, so that no placement is better than
  *     another. Only the reserve limits it

@@ -73,8 +73,8 @@ public sealed interface BackupAdminRequest<R> extends AdminRequest<R> {
   }
 
   /**
-   * @param remote the tiered records before those of {@code partitions}, by partition
-   * @param spans the same records, with all locations that may have them. Empty from release 0.2.0
+   * @param remote the same records as {@code spans}, which the command of release 0.4.0 counts
+   * @param spans the tiered records before those of {@code partitions}, by partition
    */
   record PointTopic(
       TopicId id,
@@ -110,14 +110,14 @@ public sealed interface BackupAdminRequest<R> extends AdminRequest<R> {
       implements BackupAdminRequest<RestoreBackup.Response> {
     /**
      * @param id empty if the request was only validated
-     * @param options the options that apply. Empty from release 0.2.0, which ignores their tags
+     * @param options the options that apply
      * @param changes what the restore adds besides its topics, and what it omits
      */
     public record Response(
         Optional<UUID> id,
         List<String> topics,
         List<String> notices,
-        @Tag(0) Optional<RestoreOptions> options,
+        @Tag(value = 0, required = true) RestoreOptions options,
         @Tag(1) List<String> changes) {}
   }
 
@@ -131,7 +131,7 @@ public sealed interface BackupAdminRequest<R> extends AdminRequest<R> {
    * Checks the next keys of the objects that a restore needs.
    *
    * @param isQuick whether only the first keys and the known damage are checked in each span that
-   *     the restore borrows. Release 0.3.0 checks all
+   *     the restore borrows
    */
   @Id(185)
   record FindRestoreGaps(

@@ -38,10 +38,10 @@ public sealed interface BackupRequest<R> extends TypedRequest<R> {
    * Begins a cut, and ends any earlier one. The broker notes the log start offsets of these
    * partitions, which it must lead, and keeps their records readable until they are uploaded.
    *
-   * @param token the claim that the broker must have found; empty from release 0.2.0
+   * @param token the claim that the broker must have found
    */
   @Id(82)
-  record Pin(UUID cut, List<PartitionId> partitions, @Tag(0) Optional<UUID> token)
+  record Pin(UUID cut, List<PartitionId> partitions, @Tag(value = 0, required = true) UUID token)
       implements BackupRequest<Step> {}
 
   /** Defers new commits. The response follows the last marker of the earlier ones. */
@@ -158,14 +158,13 @@ public sealed interface BackupRequest<R> extends TypedRequest<R> {
     /**
      * @param secretDigest a part of a key that is derived from {@code backup.secret}, as slowly as
      *     the key that encrypts the users
-     * @param startupKeys the keys of all settings that the node was started with; empty from
-     *     release 0.3.0
+     * @param startupKeys the keys of all settings that the node was started with
      */
     public record Response(
         long intervalMs,
         long retentionMs,
         Optional<Long> secretDigest,
-        @Tag(0) Optional<Set<String>> startupKeys) {}
+        @Tag(value = 0, required = true) Set<String> startupKeys) {}
   }
 
   /**

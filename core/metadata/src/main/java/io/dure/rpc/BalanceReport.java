@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
  * @param loads empty until the leaders have reported to the active controller
  * @param plan the moves that have not started, in order
  * @param moving the moves in progress
- * @param outlook empty from a controller of release 0.3.0
  */
 public record BalanceReport(
     boolean enabled,
@@ -24,9 +23,9 @@ public record BalanceReport(
     Map<Integer, Load> loads,
     List<Move> plan,
     List<Move> moving,
-    @Tag(0) Optional<BalanceOutlook> outlook) {
+    @Tag(value = 0, required = true) BalanceOutlook outlook) {
   public Optional<BalanceOutlook.Broker> outlookOf(int broker) {
-    return outlook.map(it -> it.brokers().get(broker));
+    return Optional.ofNullable(outlook.brokers().get(broker));
   }
 
   /** Returns the number of brokers that could take the replicas of this one. */

@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param problem the temporary condition that prevents copying, if any
  * @param copiedBytes the bytes that this leader has copied
  * @param findings what the leader knows to differ from the source
- * @param lastStable the copy's last stable offset; empty from release 0.2.0
+ * @param lastStable the copy's last stable offset
  */
 public record CopyProgress(
     long start,
@@ -30,7 +30,7 @@ public record CopyProgress(
     long copiedBytes,
     long bytesPerSecond,
     @Tag(1) List<MirrorFinding> findings,
-    @Tag(2) Optional<Long> lastStable) {
+    @Tag(value = 2, required = true) long lastStable) {
   /** Returns the number of offsets that the source deleted before they were copied. */
   public long skipped() {
     return findings.stream()

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * @param queues the problems of the share groups that it coordinates
  * @param brokenLinks the links from and to this node that keep failing although the other node is
  *     running, whether or not that node is live
- * @param compaction empty from release 0.3.0, or if an event loop did not respond
+ * @param compaction empty if an event loop did not respond
  * @param corruptRanges the ranges that its replicas have not repaired, those of leaders first
  * @param keptDirectories the number of directories that it has set aside after a recovery of the
  *     metadata; empty before release 0.5.0
@@ -44,7 +44,7 @@ public record NodeStatus(
     Optional<Double> flushP99Ms,
     Optional<Long> certificateLeftMs,
     @Tag(0) List<QueueProblem> queues,
-    @Tag(1) Optional<String> version,
+    @Tag(value = 1, required = true) String version,
     @Tag(2) List<LinkFailure> brokenLinks,
     @Tag(3) Optional<CompactionBacklog> compaction,
     @Tag(4) List<CorruptRange> corruptRanges,

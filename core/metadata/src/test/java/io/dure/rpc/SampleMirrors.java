@@ -113,7 +113,7 @@ public final class SampleMirrors {
             900,
             50,
             List.of(),
-            Optional.of(0L));
+            0L);
     return partition(index, Optional.of(progress), Optional.empty(), Optional.empty());
   }
 
@@ -130,7 +130,7 @@ public final class SampleMirrors {
             900,
             0,
             List.of(),
-            Optional.of(0L));
+            0L);
     return partition(index, Optional.of(progress), Optional.empty(), Optional.empty());
   }
 

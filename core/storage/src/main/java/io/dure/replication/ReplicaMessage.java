@@ -28,8 +28,7 @@ public sealed interface ReplicaMessage {
    * follower has acknowledged in the epoch, so joining also restores completeness for a follower
    * whose disk has lost data.
    *
-   * @param startLog the leader's log as of this message; nodes of earlier releases send it as it
-   *     was when the epoch started
+   * @param startLog the leader's log as of this message
    */
   @Id(2)
   record Begin(int epoch, EpochHistory startLog) implements ReplicaMessage {}

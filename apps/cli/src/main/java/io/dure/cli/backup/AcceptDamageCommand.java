@@ -94,9 +94,7 @@ final class AcceptDamageCommand extends BackupClient {
       throw failure(
           "damage is unknown, because the backup fails: " + status.problem().get().text());
     }
-    return status
-        .health()
-        .orElseThrow(() -> failure("a broker runs release 0.2.0; upgrade all brokers"));
+    return status.health().orElseThrow();
   }
 
   /** Returns the ranges to give up. It is empty only if the backup is known to have no damage. */

@@ -198,9 +198,9 @@ public final class BackupCommand {
       for (var topic : point.topics().stream().filter(it -> !it.isInternal()).toList()) {
         long offsets = topic.partitions().stream().mapToLong(it -> it.end() - it.start()).sum();
         offsets +=
-            topic.remote().values().stream()
+            topic.spans().values().stream()
                 .flatMap(List::stream)
-                .mapToLong(it -> it.offsets().end() - it.offsets().start())
+                .mapToLong(it -> Math.max(0, it.end() - it.from()))
                 .sum();
         topics.add(new Topic(topic.name(), topic.partitions().size(), offsets));
         rows.add(

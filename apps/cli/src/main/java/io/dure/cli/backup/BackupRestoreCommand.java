@@ -129,16 +129,15 @@ final class BackupRestoreCommand extends BackupClient {
     // The newest point may have changed since the restore was started.
     Predicate<Restore> isSame =
         it ->
-            isEquivalent(it.options(), options)
+            it.options().equals(options)
                 && it.from()
                     .equals(new PointRef(point.url(), source.name.orElse(it.from().name())));
     if (running.filter(isSame).isPresent() && !dryRun) {
       resume(running.get());
       return 0;
     }
-    Optional<RestoreOptions> applied = review(point, options);
-    if (applied.isPresent()) {
-      UUID id = start(new RestoreBackup(point, applied.get(), false), isSame, last);
+    if (review(point, options)) {
+      UUID id = start(new RestoreBackup(point, options, false), isSame, last);
       gaps.accept(id);
       follow(id);
     }
@@ -161,23 +160,20 @@ final class BackupRestoreCommand extends BackupClient {
     return options.excluding(omitted);
   }
 
-  /** Shows the plan, and returns the options with which the restore may start. */
-  private Optional<RestoreOptions> review(PointRef point, RestoreOptions options) throws Exception {
+  /** Shows the plan, and returns whether the restore may start. */
+  private boolean review(PointRef point, RestoreOptions options) throws Exception {
     var plan = send(new RestoreBackup(point, options, true));
-    RestoreOptions applied = plan.options().orElse(options.untagged());
-    if (!isEquivalent(applied, options)) {
+    if (!plan.options().equals(options)) {
       throw failure(
-          "the broker runs release 0.2.0, which restores only the whole cluster or a single topic; upgrade all brokers");
+          "these options require a finalized upgrade; run: " + DURE + " upgrade finalize");
     }
     show("point", point.name() + " of " + point.url());
     show("restores", plan.topics().isEmpty() ? "no topic" : namesOf(plan.topics()));
-    if (!applied.equals(options)) {
-      show("groups", "omitted, because the upgrade from release 0.2.0 is not finalized");
-    }
+
     plan.changes().forEach(it -> show("plan", it));
     plannedNotices = plan.notices();
     plannedNotices.forEach(it -> show("notice", it));
-    gaps.search(point, applied, !dryRun && !acceptGaps, UNCHANGED);
+    gaps.search(point, options, !dryRun && !acceptGaps, UNCHANGED);
     gaps.show();
     Optional<String> obstacle = gaps.obstacle(acceptGaps);
     if (dryRun || obstacle.isPresent()) {
@@ -201,12 +197,12 @@ final class BackupRestoreCommand extends BackupClient {
       if (obstacle.isPresent()) {
         throw failure(obstacle.get());
       }
-      return Optional.empty();
+      return false;
     }
     if (!yes && !plan.notices().isEmpty()) {
       Confirmation.require("Restore?");
     }
-    return Optional.of(applied);
+    return true;
   }
 
   /** Only a dry run lists every topic. */
@@ -235,12 +231,6 @@ final class BackupRestoreCommand extends BackupClient {
       gaps.accept(running.id());
     }
     follow(running.id());
-  }
-
-  /** Until an upgrade from release 0.2.0 is finalized, a single topic comes without its groups. */
-  private static boolean isEquivalent(RestoreOptions applied, RestoreOptions requested) {
-    return applied.equals(requested)
-        || (!applied.needsTags() && applied.equals(requested.withoutGroups()));
   }
 
   private void follow(UUID id) throws Exception {

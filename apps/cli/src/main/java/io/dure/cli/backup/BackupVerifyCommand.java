@@ -7,7 +7,6 @@ import io.dure.base.PartitionId;
 import io.dure.cli.terminal.ProgressLines;
 import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.model.PartitionBackup;
-import io.dure.model.PartitionBackup.Part;
 import io.dure.model.PointRef;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupAdminRequest.PointTopic;
@@ -94,34 +93,27 @@ final class BackupVerifyCommand extends BackupClient {
   private long read(
       PointRef ref, PartitionId id, PointTopic topic, String label, ProgressLines progress)
       throws Exception {
-    List<Span> spans = topic.spans().getOrDefault(id.index(), List.of());
-    for (Span span : spans) {
+    for (Span span : topic.spans().getOrDefault(id.index(), List.of())) {
       var offsets = new PartitionBackup(span.from(), span.end(), Optional.of(span.last()));
-      read(new Part(ref.url(), offsets), Optional.of(span), id, topic, label, progress);
+      read(ref, offsets, Optional.of(span), id, topic, label, progress);
     }
-    if (spans.isEmpty()) {
-      // A broker of release 0.2.0 describes tiered records only in this form.
-      for (Part part : topic.remote().getOrDefault(id.index(), List.of())) {
-        read(part, Optional.empty(), id, topic, label, progress);
-      }
-    }
-    var local = new Part(ref.url(), topic.partitions().get(id.index()));
-    return read(local, Optional.empty(), id, topic, label, progress);
+    return read(
+        ref, topic.partitions().get(id.index()), Optional.empty(), id, topic, label, progress);
   }
 
   private long read(
-      Part part,
+      PointRef ref,
+      PartitionBackup partition,
       Optional<Span> span,
       PartitionId id,
       PointTopic topic,
       String label,
       ProgressLines progress)
       throws Exception {
-    PartitionBackup partition = part.offsets();
     long offset = partition.start();
     while (offset < partition.end()) {
       var rest = new PartitionBackup(offset, partition.end(), partition.last());
-      var request = new BackupAdminRequest.VerifyRestorePoint(part.url(), id, rest, span);
+      var request = new BackupAdminRequest.VerifyRestorePoint(ref.url(), id, rest, span);
       var response = await(progress, () -> Optional.of(send(request)));
       progress.print(List.of(label + "; " + Bytes.text(bytes.addAndGet(response.bytes()))));
       response.damage().ifPresent(it -> damage.add(topic.name() + "-" + id.index() + ": " + it));

@@ -19,11 +19,7 @@ import java.util.function.BiConsumer;
  */
 record HealthLines(BiConsumer<String, String> show) {
   void print(BackupStatus status) {
-    if (status.health().isEmpty()) {
-      show.accept("objects checked", "unknown; the controller runs an earlier release");
-      return;
-    }
-    BackupHealth health = status.health().get();
+    BackupHealth health = status.health().orElseThrow();
     show.accept(
         "objects checked",
         BackupCheck.checkAgeMs(status)

@@ -29,7 +29,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** Finds, shows and accepts the gaps of a restore. */
 final class RestoreGaps {
@@ -79,8 +78,6 @@ final class RestoreGaps {
                 "checking the objects; %d of %d partitions are checked"
                     .formatted(position.checkedPartitions(), step.partitions())));
       }
-    } catch (UnsupportedVersionException _) {
-      notices.add("The objects have not been checked, because the broker runs release 0.2.0.");
     }
   }
 

@@ -6,7 +6,6 @@ import io.dure.config.Feature;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.RequestCodec;
 import io.dure.wire.AdminFrame;
-import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
@@ -32,6 +31,9 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 public final class DureAdmin {
   private static final int METADATA_TIMEOUT_MS = 3_000;
   private static final int RETRY_BACKOFF_MS = 200;
+
+  /** The level of {@code dure.version} that the previous release supports. */
+  private static final int MIN_LEVEL = 3;
 
   private final Map<String, Object> client;
   private final ClientSockets sockets;
@@ -110,6 +112,11 @@ public final class DureAdmin {
               .flatMap(it -> it)
               .distinct()
               .toList();
+      if (exchange.maxLevel(Feature.DURE_VERSION.featureName()) < MIN_LEVEL) {
+        throw new UnsupportedVersionException(
+            "This command requires Dure 0.4.0 or later. The broker at %s runs Apache Kafka or an earlier release."
+                .formatted(address));
+      }
       exchange.socket().setSoTimeout(Math.max(1, waitMs));
       try {
         ByteBuffer frame =
@@ -117,12 +124,7 @@ public final class DureAdmin {
         ByteBuffer body = Schema.of(AdminFrame.Response.class).decode(frame).orThrow();
         return RequestCodec.decodeResponse(request, body);
       } catch (IOException e) {
-        if (e instanceof EOFException && lacksAdminApi(target, clientId)) {
-          throw new UnsupportedVersionException(
-              ("The broker at %s does not support Dure's admin API: it runs Apache Kafka, or an"
-                      + " early release of Dure.")
-                  .formatted(address));
-        } else if (request.isRepeatable()) {
+        if (request.isRepeatable()) {
           throw e;
         }
         String unknown =
@@ -133,15 +135,6 @@ public final class DureAdmin {
             ? new TimeoutException(unknown, e)
             : new KafkaException(unknown, e);
       }
-    }
-  }
-
-  /** Such a broker closes the connection, as one does that has stopped or withdrawn. */
-  private boolean lacksAdminApi(InetSocketAddress target, String clientId) {
-    try (KafkaExchange exchange = sockets.open(target, METADATA_TIMEOUT_MS, clientId)) {
-      return !exchange.supports(Feature.STORAGE_VERSION.featureName());
-    } catch (IOException unavailable) {
-      return false;
     }
   }
 

@@ -55,9 +55,7 @@ public final class OptionalDetails {
         .map(ConfigEntry::value);
   }
 
-  /**
-   * Returns the usage of the tiered ones among these topics. Kafka and earlier releases have none.
-   */
+  /** Returns the usage of the tiered ones among these topics. Kafka has none. */
   public static DescribeTiers.Response tiers(ClusterOptions cluster, List<String> topics)
       throws InterruptedException {
     var none = new DescribeTiers.Response(Map.of());

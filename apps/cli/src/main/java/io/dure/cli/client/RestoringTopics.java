@@ -21,9 +21,7 @@ public final class RestoringTopics {
 
   private RestoringTopics() {}
 
-  /**
-   * Returns those of these topics that are being restored. Kafka and earlier releases have none.
-   */
+  /** Returns those of these topics that are being restored. Kafka has none. */
   public static List<String> among(ClusterOptions cluster, List<String> topics)
       throws InterruptedException {
     try {

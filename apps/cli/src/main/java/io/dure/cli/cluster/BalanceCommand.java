@@ -9,7 +9,6 @@ import io.dure.cli.terminal.Progress;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
-import io.dure.model.BalanceOutlook;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.BalanceReport.Move;
 import io.dure.text.Json;
@@ -103,7 +102,7 @@ final class BalanceCommand implements Callable<Integer> {
     }
     outlook.printFindings(terminalOutput);
     if (view.plan().isEmpty() && view.moving().isEmpty()) {
-      boolean isUneven = view.outlook().filter(BalanceOutlook::preventsBalance).isPresent();
+      boolean isUneven = view.outlook().preventsBalance();
       List<Integer> offline =
           view.brokers().keySet().stream()
               .filter(id -> "absent".equals(view.brokers().get(id)))
@@ -120,11 +119,8 @@ final class BalanceCommand implements Callable<Integer> {
   }
 
   private static String delay(BalanceReport view) {
-    return view.outlook()
-        .map(BalanceOutlook::startsInMs)
-        .filter(ms -> ms > 0)
-        .map(ms -> "; starting within %d s if the imbalance lasts".formatted(ms / 1000))
-        .orElse("");
+    long ms = view.outlook().startsInMs();
+    return ms > 0 ? "; starting within %d s if the imbalance lasts".formatted(ms / 1000) : "";
   }
 
   private static void print(BalanceReport view, TerminalOutput terminalOutput) {

@@ -3,7 +3,6 @@ package io.dure.cli.cluster;
 import static io.dure.text.Json.object;
 
 import io.dure.cli.client.DureAdmin;
-import io.dure.cli.terminal.CommandException;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.BalanceReport.Move;
@@ -16,7 +15,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** Reads, formats and configures the cluster's balancer. */
 public final class BalanceView {
@@ -35,11 +33,7 @@ public final class BalanceView {
 
   public static BalanceReport read(DureAdmin admin)
       throws ExecutionException, InterruptedException {
-    try {
-      return admin.call(new AdminRequest.DescribeBalance());
-    } catch (UnsupportedVersionException e) {
-      throw new CommandException("this command requires Dure brokers. " + e.getMessage());
-    }
+    return admin.call(new AdminRequest.DescribeBalance());
   }
 
   static List<String> reasons(Move move) {

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /** Shows the disks and the traffic of the brokers, and what prevents balance. */
 record OutlookView(BalanceReport report) {
   List<Finding> findings() {
-    return BalanceCheck.of(report.outlook(), _ -> true);
+    return BalanceCheck.of(Optional.of(report.outlook()), _ -> true);
   }
 
   static String percent(Optional<Long> value) {
@@ -88,8 +88,8 @@ record OutlookView(BalanceReport report) {
     Optional<Finding> waiting =
         report
             .outlook()
+            .problem(BalanceOutlook.Kind.REPLICAS_WAIT_FOR_SPACE)
             .filter(_ -> report.plan().isEmpty() && report.moving().isEmpty())
-            .flatMap(it -> it.problem(BalanceOutlook.Kind.REPLICAS_WAIT_FOR_SPACE))
             .filter(it -> broker.map(it.brokers()::contains).orElse(true))
             .map(it -> BalanceCheck.finding(it, _ -> true));
     if (waiting.isPresent()) {

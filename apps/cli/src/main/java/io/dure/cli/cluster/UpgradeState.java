@@ -5,6 +5,7 @@ import static io.dure.text.ProgramName.DURE;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.CommandException;
 import io.dure.config.Feature;
+import io.dure.rpc.NodeStatus;
 import io.dure.text.PrintableText;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,13 +20,11 @@ import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.QuorumInfo;
 
 /**
- * The progress of an upgrade. It is read with requests that release 0.2.0 also serves.
+ * The progress of an upgrade.
  *
  * @param features the finalized level of each feature
  */
 record UpgradeState(Map<String, Integer> features, List<Node> nodes) {
-  /** Releases before 0.2.0 do not report their version. */
-  private static final String EARLY_RELEASE = "0.1";
 
   /**
    * A broker or a controller-only node.
@@ -64,7 +63,7 @@ record UpgradeState(Map<String, Integer> features, List<Node> nodes) {
         NodeReports.each(
             new NodeReports(cluster.connection().dureAdmin(), cluster.timeoutMs)
                 .statuses(addresses.keySet()),
-            it -> it.version().orElse(EARLY_RELEASE));
+            NodeStatus::version);
     List<Node> nodes = new ArrayList<>();
     addresses.forEach(
         (id, address) -> nodes.add(new Node(id, address, Optional.ofNullable(versions.get(id)))));

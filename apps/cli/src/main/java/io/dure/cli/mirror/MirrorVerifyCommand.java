@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -99,16 +98,11 @@ final class MirrorVerifyCommand implements Callable<Integer> {
   /** Returns why selected topics or partitions have no copy, or why that is unknown. */
   static List<String> notCopied(AdminCalls admin, MirrorReport mirror)
       throws ExecutionException, InterruptedException {
-    String unknown =
-        "It is unknown whether every selected topic has a copy, because %s. To compare only the existing copies, add: --topics '.*'";
     if (mirror.paused() || mirror.switchPhase().filter(it -> !it.isCopying()).isPresent()) {
-      return List.of(unknown.formatted("the mirror is paused or is switching"));
+      return List.of(
+          "It is unknown whether every selected topic has a copy, because the mirror is paused or is switching. To compare only the existing copies, add: --topics '.*'");
     }
-    try {
-      return admin.call(new MirrorAdminRequest.ListMissingCopies(mirror.name())).reasons();
-    } catch (UnsupportedVersionException _) {
-      return List.of(unknown.formatted("the broker runs an earlier release"));
-    }
+    return admin.call(new MirrorAdminRequest.ListMissingCopies(mirror.name())).reasons();
   }
 
   private void showUnequal(List<Verifier.Result> results) {

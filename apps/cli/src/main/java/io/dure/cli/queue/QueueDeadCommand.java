@@ -94,7 +94,7 @@ final class QueueDeadCommand implements Callable<Integer>, RequiredAccess.Known 
       topic = Optional.of(name);
       try (var letters = new DeadLetters(cluster, admin, group, name, sinceMs)) {
         // Dead letters remain readable while the source is unavailable, or hidden from the user.
-        var states = new RecordStates(cluster.connection().dureAdmin(), group, _ -> true);
+        var states = new RecordStates(cluster.connection().dureAdmin(), group, true);
         letters.forEach(letter -> {
           Row row = row(letter);
           long timeMs = letter.record().timestamp();

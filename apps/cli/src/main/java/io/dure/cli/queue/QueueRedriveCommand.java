@@ -33,7 +33,6 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -123,11 +122,7 @@ final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Kno
     boolean runs = !dryRun && (yes || offset.isPresent());
     try (Admin admin = cluster.connection().majorityAdmin()) {
       Map<TopicPartition, OffsetAndMetadata> progress = new HashMap<>();
-      var states =
-          new RecordStates(
-              cluster.connection().dureAdmin(),
-              group,
-              it -> it instanceof UnsupportedVersionException);
+      var states = new RecordStates(cluster.connection().dureAdmin(), group, false);
       ShareGroups.describe(admin, group);
       if (offset.isPresent()) {
         selectOne(admin, states);

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 
@@ -26,17 +25,17 @@ final class RecordStates {
 
   private final DureAdmin dure;
   private final String group;
-  private final Predicate<ApiException> isTolerated;
+  private final boolean toleratesErrors;
   private final Map<Log, List<Query>> queued = new LinkedHashMap<>();
   private int size;
 
   /**
-   * @param isTolerated selects the errors after which the state is unknown
+   * @param toleratesErrors whether a rejected request leaves the states unknown instead of failing
    */
-  RecordStates(DureAdmin dure, String group, Predicate<ApiException> isTolerated) {
+  RecordStates(DureAdmin dure, String group, boolean toleratesErrors) {
     this.dure = dure;
     this.group = group;
-    this.isTolerated = isTolerated;
+    this.toleratesErrors = toleratesErrors;
   }
 
   /**
@@ -91,7 +90,7 @@ final class RecordStates {
           new DescribeDeadRecords(
               group, at.topic(), at.partition(), offsets, log.topicId(), listFrom));
     } catch (ApiException e) {
-      if (!isTolerated.test(e)) {
+      if (!toleratesErrors) {
         throw e;
       }
       return DeadRecords.all(offsets, State.UNKNOWN);

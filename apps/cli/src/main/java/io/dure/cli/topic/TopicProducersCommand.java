@@ -24,7 +24,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -52,14 +51,12 @@ final class TopicProducersCommand implements Callable<Integer> {
             cluster.connection().dureAdmin().call(new ListTopicProducers(NodeId.of(broker), topic));
         reports.addAll(response.producers());
         truncated |= response.truncated();
-      } catch (TimeoutException | UnsupportedVersionException e) {
+      } catch (TimeoutException e) {
         missing.add(broker);
       }
     }
     if (missing.size() == brokers.size()) {
-      throw new CommandException(
-          "no broker reported its producers; Apache Kafka and earlier releases of Dure do not"
-              + " track them");
+      throw new CommandException("no broker reported its producers");
     }
     print(TopicProducer.merge(reports), missing, truncated);
     return 0;

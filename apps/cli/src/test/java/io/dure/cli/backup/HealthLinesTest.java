@@ -38,9 +38,6 @@ class HealthLinesTest {
     assertThat(lines())
         .contains("damage: unknown", "other locations: unknown")
         .anyMatch(it -> it.startsWith("check failing: Denied"));
-
-    backup.isEarlierRelease = true;
-    assertThat(lines()).singleElement().asString().startsWith("objects checked: unknown");
   }
 
   @Test

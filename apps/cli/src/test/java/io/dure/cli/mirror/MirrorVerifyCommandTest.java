@@ -14,7 +14,6 @@ import io.dure.rpc.MirrorReport;
 import io.dure.rpc.SampleMirrors;
 import io.dure.rpc.SyncStatus;
 import java.util.List;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.junit.jupiter.api.Test;
 
 class MirrorVerifyCommandTest {
@@ -22,16 +21,13 @@ class MirrorVerifyCommandTest {
     return mirror(sync, topic("a", phase, copying(0, 7, 7)));
   }
 
-  private static List<String> listed(MirrorReport mirror, RuntimeException failure)
-      throws Exception {
+  private static List<String> listed(MirrorReport mirror) throws Exception {
     AdminCalls admin =
         new AdminCalls() {
           @Override
           @SuppressWarnings("unchecked")
           public <R> R call(AdminRequest<R> request) {
-            if (failure != null) {
-              throw failure;
-            }
+
             return (R) new MirrorAdminRequest.ListMissingCopies.Response(List.of("Topic 'new'"));
           }
         };
@@ -40,10 +36,8 @@ class MirrorVerifyCommandTest {
 
   @Test
   void sourceIsListedWhateverTheStatusSays() throws Exception {
-    assertThat(listed(report(REACHABLE, MirrorPhase.FOLLOWING), null))
-        .containsExactly("Topic 'new'");
-    assertThat(listed(report(REACHABLE, MirrorPhase.CATCHING_UP), null))
-        .containsExactly("Topic 'new'");
+    assertThat(listed(report(REACHABLE, MirrorPhase.FOLLOWING))).containsExactly("Topic 'new'");
+    assertThat(listed(report(REACHABLE, MirrorPhase.CATCHING_UP))).containsExactly("Topic 'new'");
   }
 
   @Test
@@ -51,10 +45,9 @@ class MirrorVerifyCommandTest {
     MirrorReport following = report(REACHABLE, MirrorPhase.FOLLOWING);
     assertThat(
             List.of(
-                listed(SampleMirrors.paused(following), null),
-                listed(report(REACHABLE, MirrorPhase.SEALING), null),
-                listed(report(REACHABLE, MirrorPhase.FAILING_OVER), null),
-                listed(following, new UnsupportedVersionException("old"))))
+                listed(SampleMirrors.paused(following)),
+                listed(report(REACHABLE, MirrorPhase.SEALING)),
+                listed(report(REACHABLE, MirrorPhase.FAILING_OVER))))
         .allSatisfy(
             it -> assertThat(it).singleElement().asString().contains("unknown", "--topics"));
   }

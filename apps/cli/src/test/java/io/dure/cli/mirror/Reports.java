@@ -106,6 +106,6 @@ final class Reports {
             0,
             1_024,
             List.of(),
-            Optional.empty()));
+            0));
   }
 }

@@ -14,7 +14,6 @@ import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Builds ACL commands for users to copy. Names are supplied by clients and may be crafted for shell
@@ -57,12 +56,6 @@ public final class AclCommands {
   /** Returns the command that allows an operation, or empty if the name cannot be typed safely. */
   static Optional<String> allowing(
       String principal, AclOperation operation, ResourceType type, String name) {
-    if (isArgumentFile(name)) {
-      return Stream.of(Use.values())
-          .filter(grant -> grant.operation == operation && grant.type == type)
-          .findFirst()
-          .flatMap(grant -> granting(principal, grant, name));
-    }
     return isTypablePrincipal(principal) && isTypable(name)
         ? Optional.of(DURE + " acl add " + aclArguments(principal, operation, type, name))
         : Optional.empty();
@@ -73,20 +66,10 @@ public final class AclCommands {
    * typed safely.
    */
   static Optional<String> granting(String principal, Use grant, String name) {
-    String separator = isArgumentFile(name) ? "=" : " ";
     return isTypablePrincipal(principal) && isTypable(name)
         ? Optional.of(
-            "%s acl add %s --%s%s%s"
-                .formatted(DURE, user(principal), word(grant), separator, quoted(name)))
+            "%s acl add %s --%s %s".formatted(DURE, user(principal), word(grant), quoted(name)))
         : Optional.empty();
-  }
-
-  /**
-   * Returns whether the CLI of earlier releases would replace the argument with the contents of a
-   * file.
-   */
-  private static boolean isArgumentFile(String name) {
-    return name.startsWith("@");
   }
 
   private static boolean isTypablePrincipal(String principal) {
@@ -102,7 +85,7 @@ public final class AclCommands {
     boolean isEveryone = rule.principal().equals(Acl.EVERYONE);
     boolean isAnyHost = rule.host().equals(Acl.ANY_HOST);
     if (!(isEveryone || isTypablePrincipal(rule.principal()))
-        || !(isAll || (isTypable(pattern) && !isArgumentFile(pattern)))
+        || !(isAll || isTypable(pattern))
         || !(isAnyHost || rule.host().matches("[\\p{XDigit}.:/]+"))) {
       return Optional.empty();
     }

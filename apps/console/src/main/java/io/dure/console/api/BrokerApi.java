@@ -59,7 +59,7 @@ record BrokerApi(
           new Row(
               node.value(),
               image.isLeaving(node) ? "decommissioned" : image.isDrained(node) ? "drained" : "open",
-              status.flatMap(NodeStatus::version),
+              status.map(NodeStatus::version),
               status.flatMap(NodeStatus::disk),
               balance.map(it -> it.loads().get(node.value())),
               balance
@@ -78,8 +78,7 @@ record BrokerApi(
             maySeeSettings,
             rows,
             FindingsApi.texts(
-                BalanceCheck.of(
-                    balance.flatMap(BalanceReport::outlook), permissions::showsTopic))));
+                BalanceCheck.of(balance.map(BalanceReport::outlook), permissions::showsTopic))));
   }
 
   /** Returns the effective settings of {@code broker}. Secret values are empty. */

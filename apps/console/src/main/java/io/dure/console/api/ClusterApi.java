@@ -309,7 +309,7 @@ final class ClusterApi {
         report.map(BalanceReport::plan).orElse(List.of()).stream()
             .filter(move -> permissions.showsTopic(move.topic()))
             .toList();
-    Optional<BalanceOutlook> outlook = report.flatMap(BalanceReport::outlook);
+    Optional<BalanceOutlook> outlook = report.map(BalanceReport::outlook);
     record Load(int id, long bytes, long rate) {}
     List<Load> loads = new ArrayList<>();
     report

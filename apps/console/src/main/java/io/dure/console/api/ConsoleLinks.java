@@ -38,8 +38,8 @@ public record ConsoleLinks(NodeView nodeView) {
   }
 
   /**
-   * Lists the consoles, except those that are disabled, run an earlier release, or can be reached
-   * only on another machine's loopback address.
+   * Lists the consoles, except those that are disabled, or can be reached only on another machine's
+   * loopback address.
    *
    * <p>A console is listed with its first public URL, if it has one. A URL that this console also
    * has is skipped, because it belongs to a load balancer and does not select a broker.

@@ -232,7 +232,7 @@ public final class MetricsPage implements Page {
           .ifPresent(it -> BackupMetrics.add(page, it));
       nodeView
           .request(nodeView.self(), new DescribeBalance())
-          .flatMap(BalanceReport::outlook)
+          .map(BalanceReport::outlook)
           .ifPresent(it -> BalanceMetrics.add(page, it));
     }
   }

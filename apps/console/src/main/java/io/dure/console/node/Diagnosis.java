@@ -73,7 +73,7 @@ final class Diagnosis {
     findings.addAll(tiers());
     if (survey.hasController()) {
       findings.addAll(
-          BalanceCheck.of(survey.balance().flatMap(BalanceReport::outlook), visibility.topics()));
+          BalanceCheck.of(survey.balance().map(BalanceReport::outlook), visibility.topics()));
     }
     survey
         .nodes()

@@ -50,14 +50,16 @@ class AclCommandsTest {
   }
 
   @Test
-  void nameWithAtSignIsNeverSeparateArgument() {
-    assertThat(group("User:app", "@admin.env")).contains("./dure acl add app --group='@admin.env'");
+  void atSignIsAnOrdinaryCharacterOfAName() {
+    assertThat(group("User:app", "@admin.env"))
+        .contains("./dure acl add app read group '@admin.env'");
     assertThat(group("User:@file", "g")).contains("./dure acl add 'User:@file' read group g");
-    assertThat(AclCommands.allowing("User:app", AclOperation.DELETE, ResourceType.GROUP, "@file"))
-        .isEmpty();
+  }
+
+  @Test
+  void ruleWithAnInvalidPrincipalOrHostHasNoCommand() {
     for (Acl rule :
         List.of(
-            deny("@file", "User:app", Acl.ANY_HOST),
             deny("g", "@file:x", Acl.ANY_HOST),
             deny("g", "User:app", "@file"),
             deny("g", "User:app", "--all"))) {

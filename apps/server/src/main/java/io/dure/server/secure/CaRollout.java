@@ -187,7 +187,7 @@ public final class CaRollout implements CertificateAuthorities {
     return responses.missing().entrySet().stream()
         .map(node ->
             node.getValue().isEmpty()
-                ? ("broker %d did not respond or runs an earlier release; start it, or remove it"
+                ? ("broker %d did not respond; start it, or remove it"
                         + " from the cluster with "
                         + DURE
                         + " broker decommission %d")

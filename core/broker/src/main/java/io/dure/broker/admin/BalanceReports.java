@@ -38,7 +38,7 @@ public final class BalanceReports {
             loads,
             balance.moves().stream().map(BalanceReports::planned).toList(),
             balance.ongoing().stream().map(BalanceReports::started).toList(),
-            Optional.of(balance.outlook())));
+            balance.outlook()));
   }
 
   private static BalanceReport.Move planned(Move move) {

@@ -170,7 +170,7 @@ class AdminApiTest {
             Optional.empty(),
             Optional.empty(),
             List.of(),
-            Optional.empty(),
+            "0.5.0",
             List.of(),
             Optional.empty(),
             List.of(),

@@ -45,7 +45,7 @@ public final class AdminFixture {
           Optional.empty(),
           Optional.empty(),
           List.of(),
-          Optional.of("0.2.0"),
+          "0.2.0",
           List.of(new LinkFailure(1, 3, 6_000)),
           Optional.empty(),
           List.of(new CorruptRange("my-topic", 0, 5, 7, "bad checksum", true)),

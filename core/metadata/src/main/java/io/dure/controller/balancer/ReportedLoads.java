@@ -190,7 +190,7 @@ final class ReportedLoads implements PartitionWeights {
         .allMatch(counts -> counts[0] * 10L >= counts[1] * (long) MIN_REPORTED_TENTHS);
   }
 
-  /** Like {@link #covers(ClusterImage)}, for the fetches, which release 0.3.0 does not report. */
+  /** Like {@link #covers(ClusterImage)}, for the fetches, which only leaders measure. */
   boolean coversFetches(ClusterImage image) {
     return covers(image, load -> load.fetchWindowMs > 0);
   }

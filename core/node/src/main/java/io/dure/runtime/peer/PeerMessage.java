@@ -117,8 +117,7 @@ public sealed interface PeerMessage {
    * One replica's response to the fence of a new epoch.
    *
    * @param epoch {@link #DISK_FAILED} if the replica's disk has failed, so that it can never
-   *     respond; the other fields are then meaningless. An older controller treats this as a stale
-   *     response
+   *     respond; the other fields are then meaningless
    */
   record FencedAt(
       PartitionId partition,
@@ -236,7 +235,7 @@ public sealed interface PeerMessage {
    * after about 200 ms without other messages, and when the state of the disk changes.
    *
    * @param diskLow whether the sender's disk is nearly full
-   * @param disk empty from release 0.3.0, and for a file system without a size
+   * @param disk empty for a file system without a size
    * @param incomplete whether the sender's metadata replica is incomplete, so that it cannot vote;
    *     false from releases before 0.5.0
    */

@@ -284,7 +284,7 @@ public final class BackupAdminRequests {
         opened.omissions().stream().map(RestorePoint.Omission::name).toList());
   }
 
-  /** Returns tiered records in the form of release 0.2.0. */
+  /** Returns tiered records in the form that the command of release 0.4.0 reads. */
   private static Map<Integer, List<Part>> parts(Map<Integer, List<Span>> spans, String url) {
     Function<Span, Part> toPart =
         it ->

@@ -56,7 +56,7 @@ record RestoreRequests(BackupServices services, Downloads downloads) {
 
   static String auditText(RestoreBackup request, Optional<RestoreBackup.Response> response) {
     RestoreOptions options =
-        response.flatMap(RestoreBackup.Response::options).orElse(request.options());
+        response.map(RestoreBackup.Response::options).orElse(request.options());
     List<String> topics = options.topics();
     String subject =
         topics.isEmpty()
@@ -126,8 +126,7 @@ record RestoreRequests(BackupServices services, Downloads downloads) {
     }
     Optional<UUID> started = Optional.of(begin.id()).filter(_ -> !validateOnly);
     var response =
-        new RestoreBackup.Response(
-            started, names, begin.notices(), Optional.of(begin.options()), changes);
+        new RestoreBackup.Response(started, names, begin.notices(), begin.options(), changes);
     return (validateOnly ? Async.DONE : services.change(begin)).map(_ -> response);
   }
 

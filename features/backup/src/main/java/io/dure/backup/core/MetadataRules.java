@@ -35,14 +35,14 @@ public final class MetadataRules {
    *     internal ones nor those of this restore
    * @param groups existing groups, at least one for each setting or ACL that concerns any
    * @param isOpen whether a resource without any ACL is open to all users
-   * @param startupKeys the keys that some broker has in its startup settings; empty if unknown
+   * @param startupKeys the keys that some broker has in its startup settings
    */
   public record Existing(
       ClusterImage image,
       NavigableSet<String> topics,
       NavigableSet<String> groups,
       boolean isOpen,
-      Optional<Set<String>> startupKeys,
+      Set<String> startupKeys,
       long backupRetentionMs) {}
 
   /** The reasons for which a record is not restored. */
@@ -53,7 +53,6 @@ public final class MetadataRules {
     EXISTING_CLIENTS,
     EXISTING_POINTS,
     STARTUP_VALUE,
-    UNKNOWN_STARTUP_VALUE,
     /** The ACL is added for each of the restored topics that it covers instead. */
     ACCESS_TO_OTHER_TOPICS
   }
@@ -141,9 +140,7 @@ public final class MetadataRules {
   private Optional<Reason> obstacleToClusterWide(ConfigChanged setting) {
     if (!existing.topics().isEmpty()) {
       return Optional.of(Reason.EXISTING_TOPICS);
-    } else if (existing.startupKeys().isEmpty()) {
-      return Optional.of(Reason.UNKNOWN_STARTUP_VALUE);
-    } else if (existing.startupKeys().get().contains(setting.key())) {
+    } else if (existing.startupKeys().contains(setting.key())) {
       return Optional.of(Reason.STARTUP_VALUE);
     }
     return setting

@@ -115,8 +115,7 @@ final class Cut {
           .computeIfAbsent(partition.leader().get(), _ -> new ArrayList<>())
           .add(partition.id());
     }
-    return toAll(node ->
-            new BackupRequest.Pin(id, byLeader.getOrDefault(node, List.of()), Optional.of(token)))
+    return toAll(node -> new BackupRequest.Pin(id, byLeader.getOrDefault(node, List.of()), token))
         .accept(_ -> pinned = services.image().backup())
         .then(_ -> toAll(_ -> new BackupRequest.Hold(id)))
         .then(_ -> toAll(_ -> new BackupRequest.ReadEnds(id, true)))

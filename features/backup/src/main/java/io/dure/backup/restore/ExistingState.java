@@ -20,11 +20,9 @@ import io.dure.runtime.loop.Async;
 import io.dure.security.Acl;
 import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -42,10 +40,10 @@ record ExistingState(BackupServices services, ClusterImage image) {
         resources.add(setting.resource());
       }
     }
-    Async<Optional<Set<String>>> startup =
+    Async<Set<String>> startup =
         topics.isEmpty() && resources.contains(ConfigResource.ALL_BROKERS)
             ? startupKeys()
-            : Async.of(Optional.empty());
+            : Async.of(Set.of());
     // Without topics, a group can only be waiting for the restored ones, and needs its metadata.
     List<ResourcePattern> groupPatterns =
         Stream.concat(
@@ -66,19 +64,17 @@ record ExistingState(BackupServices services, ClusterImage image) {
                     image, topics, groups, isOpen, keys, services.retentionMs())));
   }
 
-  /** Returns empty if a broker runs release 0.3.0, which does not report them. */
-  private Async<Optional<Set<String>>> startupKeys() {
-    List<DescribeSettings.Response> responses = new ArrayList<>();
+  private Async<Set<String>> startupKeys() {
+    Set<String> keys = new HashSet<>();
     List<NodeId> live =
         image.brokers().stream().map(BrokerImage::node).filter(image::isLive).toList();
     return Async.all(
-            live, node -> services.request(node, new DescribeSettings()).accept(responses::add))
-        .map(_ -> {
-          Set<String> keys = new HashSet<>();
-          responses.forEach(it -> it.startupKeys().ifPresent(keys::addAll));
-          return Optional.of(keys)
-              .filter(_ -> responses.stream().allMatch(it -> it.startupKeys().isPresent()));
-        });
+            live,
+            node ->
+                services
+                    .request(node, new DescribeSettings())
+                    .accept(it -> keys.addAll(it.startupKeys())))
+        .map(_ -> keys);
   }
 
   /** Keeps only one group per pattern and coordinator partition. */

@@ -94,7 +94,6 @@ public record RestoredMetadata(
       case EXISTING_CLIENTS -> "to leave the clients of this cluster unchanged";
       case EXISTING_POINTS -> "because this cluster's restore points would expire earlier";
       case STARTUP_VALUE -> "because a broker was started with its own value";
-      case UNKNOWN_STARTUP_VALUE -> "because a broker of release 0.3.0 may have its own value";
       case ACCESS_TO_OTHER_TOPICS ->
           "except for the restored topics, to leave the access to others unchanged";
     };

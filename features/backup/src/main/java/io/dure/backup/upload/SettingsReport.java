@@ -67,6 +67,6 @@ public final class SettingsReport {
                 .accept(it -> secretDigest = Optional.of(it));
     return digested.map(_ ->
         new DescribeSettings.Response(
-            settings.intervalMs(), settings.retentionMs(), secretDigest, Optional.of(startupKeys)));
+            settings.intervalMs(), settings.retentionMs(), secretDigest, startupKeys));
   }
 }

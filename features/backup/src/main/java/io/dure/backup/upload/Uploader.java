@@ -131,7 +131,7 @@ public final class Uploader {
   private Async<Unit> pin(BackupRequest.Pin request) {
     endCut();
     // The broker may have restarted with another backup.url since the controller's check.
-    if (claim.filter(it -> request.token().orElse(it).equals(it)).isEmpty()) {
+    if (!claim.equals(Optional.of(request.token()))) {
       throw retriable(
           "Broker " + services.self().value() + " has started after the restore point began.");
     }

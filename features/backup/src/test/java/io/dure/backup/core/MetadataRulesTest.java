@@ -27,7 +27,7 @@ class MetadataRulesTest {
   private final NavigableSet<String> groups = new TreeSet<>();
   private boolean isOpen;
   private ClusterImage image = ClusterImage.EMPTY;
-  private Optional<Set<String>> startupKeys = Optional.of(Set.of());
+  private Set<String> startupKeys = Set.of();
 
   private MetadataRules.Selection select(MetadataRecord... records) {
     var existing = new MetadataRules.Existing(image, topics, groups, isOpen, startupKeys, 600_000);
@@ -64,11 +64,8 @@ class MetadataRulesTest {
     MetadataRecord retention = setting("log.retention.ms", "1");
     assertThat(select(retention).added()).containsExactly(retention);
 
-    startupKeys = Optional.of(Set.of("log.retention.ms"));
+    startupKeys = Set.of("log.retention.ms");
     assertThat(select(retention).omitted()).containsOnlyKeys(Reason.STARTUP_VALUE);
-
-    startupKeys = Optional.empty();
-    assertThat(select(retention).omitted()).containsOnlyKeys(Reason.UNKNOWN_STARTUP_VALUE);
   }
 
   @Test

@@ -16,8 +16,7 @@ class SettingRulesTest {
   private Optional<Long> recordedMs = Optional.empty();
 
   private void report(int node, long retentionMs) {
-    reported.put(
-        NodeId.of(node), new Response(1_000, retentionMs, Optional.empty(), Optional.empty()));
+    reported.put(NodeId.of(node), new Response(1_000, retentionMs, Optional.empty(), Set.of()));
   }
 
   private SettingRules.Readings readings() {
@@ -56,8 +55,8 @@ class SettingRulesTest {
 
   @Test
   void differentSecretsAreReportedWithoutTheirDigests() {
-    reported.put(NodeId.of(1), new Response(1_000, 10, Optional.of(777L), Optional.empty()));
-    reported.put(NodeId.of(2), new Response(2_000, 10, Optional.of(888L), Optional.empty()));
+    reported.put(NodeId.of(1), new Response(1_000, 10, Optional.of(777L), Set.of()));
+    reported.put(NodeId.of(2), new Response(2_000, 10, Optional.of(888L), Set.of()));
 
     assertThat(SettingRules.notices(readings()))
         .satisfiesExactly(

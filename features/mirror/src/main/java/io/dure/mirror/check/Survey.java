@@ -96,7 +96,7 @@ final class Survey {
                 .findings()
                 .note(
                     "The controller has not validated the names and settings. " + it,
-                    "Run the check again when all brokers are up and have this release."));
+                    "Run the check again when all brokers are up."));
     for (String part : unfinished) {
       inspection
           .findings()

@@ -19,7 +19,7 @@ record CopyRange(long start, long end, long lastStable, long sourceEnd) {
     return new CopyRange(
         copy.start(),
         copy.end(),
-        copy.lastStable().orElse(copy.end()),
+        copy.lastStable(),
         Math.max(copy.end(), copy.sourceEnd().orElse(0L)));
   }
 

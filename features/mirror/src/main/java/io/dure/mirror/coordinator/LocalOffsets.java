@@ -132,7 +132,7 @@ record LocalOffsets(Map<String, LocalGroup> groups, boolean isComplete) {
       found.add(
           Code.GROUPS_UNKNOWN.of(
               "",
-              "The group offsets of this cluster cannot be listed, so it may have some that the source has deleted. Every coordinator must respond and run this release, and the controller's heap must hold the offsets. If this persists, run: %s doctor"
+              "The group offsets of this cluster cannot be listed, so it may have some that the source has deleted. Every coordinator must respond, and the controller's heap must hold the offsets. If this persists, run: %s doctor"
                   .formatted(ProgramName.DURE)));
     }
     for (LocalGroup group : groups.values()) {

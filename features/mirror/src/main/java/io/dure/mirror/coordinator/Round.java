@@ -172,7 +172,7 @@ final class Round {
    * if the whole change was rejected or its result is unknown.
    */
   Async<List<MirrorChange.Problem>> change(MirrorChange change) {
-    // A controller of release 0.2.0 validates nothing, which must not prevent a migration.
+    // A preview reports its other findings even if the controller cannot validate the change.
     return isPreview
         ? send(change).orElse(List.of(), e -> unvalidated = Optional.of(e.text()))
         : send(change);

@@ -274,7 +274,7 @@ final class Route {
                 copy.state().skipped().map(this::finding).stream(),
                 copier.formerlyCompactedEnd().map(this::compacted).stream())
             .toList(),
-        Optional.of(copy.lastStable()));
+        copy.lastStable());
   }
 
   private MirrorFinding compacted(long end) {

@@ -252,7 +252,7 @@ final class MirrorFixture implements Cluster, BrokerRequests {
               0,
               0,
               List.of(),
-              Optional.of(openSince.getOrDefault(it.source(), end(it)))));
+              openSince.getOrDefault(it.source(), end(it))));
     }
     return new MirrorRequest.DescribeCopies.Response(progress);
   }

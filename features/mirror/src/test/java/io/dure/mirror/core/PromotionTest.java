@@ -85,7 +85,7 @@ class PromotionTest {
               new CopySeal(sealStep, start, end, none, -1, List.of(), 0, closed));
       var progress =
           new CopyProgress(
-              start, end, none, none, none, none, Optional.empty(), 0, 0, ofLeader, none);
+              start, end, none, none, none, none, Optional.empty(), 0, 0, ofLeader, end);
       var partition =
           new SwitchReadings.Partition(
               "orders",
