@@ -3,21 +3,9 @@ app.kubernetes.io/name: dure
 app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 
-{{- /*
-The defaults of the sections that release 0.2.0 did not have. They repeat values.yaml, which helm upgrade
---reuse-values does not read.
-*/}}
-{{- define "dure.defaults" -}}
-serviceAccount: {}
-racks: {nodeLabel: topology.kubernetes.io/zone, whenUnsatisfiable: DoNotSchedule}
-externalAccess: {type: NodePort, port: 9094, firstNodePort: 30094}
-ingress: {path: /}
-metrics: {podMonitor: {}}
-{{- end }}
-
-{{- /* The values with those defaults, and with the conclusions that several templates need. */}}
+{{- /* The values, with the conclusions that several templates need. */}}
 {{- define "dure.values" -}}
-{{- $values := mergeOverwrite (include "dure.defaults" . | fromYaml) (deepCopy .Values) }}
+{{- $values := deepCopy .Values }}
 {{- $external := $values.externalAccess }}
 {{- $readsServices := and $external.enabled (eq $external.type "LoadBalancer") (not $external.host) }}
 {{- $readsApi := or $values.racks.enabled $readsServices }}

@@ -390,8 +390,7 @@ class ConsolePagesTest {
     node.topic("orders", 6, 3);
     assertThat(get("/api/map").body())
         .contains("\"detail\":true")
-        .contains(
-            "\"p\":0,\"leader\":1,\"epoch\":0,\"replicas\":[1,2,3],\"inSync\":[1,2,3],\"inStep\":[1,2,3]");
+        .contains("\"p\":0,\"leader\":1,\"epoch\":0,\"replicas\":[1,2,3],\"inSync\":[1,2,3]");
 
     for (int i = 100; i < 300; i++) {
       node.topic("t" + i, 50, 3);

@@ -289,8 +289,6 @@ public record ClusterView(
                 p.replicas(),
                 "inSync",
                 p.inSync(),
-                "inStep", // legacy field name
-                p.inSync(),
                 "adding",
                 p.adding(),
                 "removing",

@@ -255,22 +255,16 @@ final class ClusterApi {
             .toList());
   }
 
-  /**
-   * @param inStep the legacy name of {@code inSync}
-   */
   record Replicas(
       List<Integer> replicas,
       List<Integer> inSync,
-      List<Integer> inStep,
       Optional<List<Integer>> adding,
       Optional<List<Integer>> removing) {
     static Replicas of(PartitionImage partition, Collection<NodeId> inSync, boolean withMove) {
-      List<Integer> sorted = inSync.stream().map(NodeId::value).sorted().toList();
       Optional<PartitionImage> move = Optional.of(partition).filter(_ -> withMove);
       return new Replicas(
           ids(partition.replicas()),
-          sorted,
-          sorted,
+          inSync.stream().map(NodeId::value).sorted().toList(),
           move.map(it -> ids(it.adding())),
           move.map(it -> ids(it.removing())));
     }

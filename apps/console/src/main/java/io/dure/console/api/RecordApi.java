@@ -131,7 +131,6 @@ record RecordApi(NodeView nodeView) {
     List<Integer> incomplete =
         Stream.concat(unreadable.stream(), led.getOrDefault(true, List.of()).stream()).toList();
     json.put("lost", lost(topic, incomplete));
-    json.put("unsupported", List.of()); // a released field
     // A missing field is known only at the end of a search, and following a topic has no end.
     boolean follows =
         request.parts().stream()

@@ -209,10 +209,6 @@ public final class MetricsPage implements Page {
         "dure_partitions_not_led_by_preferred",
         "Partitions led by this broker whose preferred leader is another broker",
         notPreferred);
-    page.gauge(
-        "dure_partitions_led_for_others",
-        "Legacy alias of dure_partitions_not_led_by_preferred",
-        notPreferred);
     page.counter(
         "dure_leaderships_taken",
         "Number of times this broker became the leader of a partition",
