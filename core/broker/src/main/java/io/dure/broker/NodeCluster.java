@@ -12,7 +12,6 @@ import io.dure.metadata.ClusterImage;
 import io.dure.runtime.Node;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.runtime.peer.BrokerRequests;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -87,11 +86,6 @@ public record NodeCluster(
   @Override
   public Set<NodeId> peersLostWithin(long ms) {
     return node.peers().lostWithin(ms);
-  }
-
-  @Override
-  public Map<NodeId, Long> silentPeers() {
-    return node.silentPeers();
   }
 
   @Override

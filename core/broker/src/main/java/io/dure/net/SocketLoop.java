@@ -110,10 +110,6 @@ public final class SocketLoop implements IoSource {
     return requestMetrics;
   }
 
-  int connections() {
-    return channels.size();
-  }
-
   public SelectionKey register(SelectableChannel socket, int interest, Channel channel)
       throws IOException {
     SelectionKey key = socket.register(selector, interest, channel);

@@ -227,7 +227,7 @@ class DispatcherTest {
   }
 
   @Test
-  void recentDenialsAreRecordedWithSuggestedAcl() {
+  void recentDenialsAreRecorded() {
     Dispatcher dispatcher = dispatcher(Optional.of(AUTHORIZER));
     send(dispatcher, "User:ann");
     Access access = seen.getFirst();
@@ -239,8 +239,5 @@ class DispatcherTest {
     DeniedOperation denial = log.denials().getFirst();
     assertThat(log.denials()).hasSize(1);
     assertThat(denial.times()).isEqualTo(2);
-    cluster.write(new MetadataRecord.AclCreated(denial.remedy().orElseThrow()));
-    send(dispatcher, "User:ann");
-    assertThat(seen.getLast().allows(AclOperation.READ, ResourceType.TOPIC, "orders")).isTrue();
   }
 }

@@ -87,7 +87,6 @@ public final class FakeCluster implements Cluster {
   public final Set<NodeId> withoutListener = new HashSet<>();
   public boolean current = true;
   public boolean caughtUp = true;
-  public Map<NodeId, Long> unheard = Map.of();
   public final Map<NodeId, Long> lostAtMs = new HashMap<>();
   OptionalLong unresponsiveSinceMs = OptionalLong.empty();
 
@@ -307,11 +306,6 @@ public final class FakeCluster implements Cluster {
     return lostAtMs.keySet().stream()
         .filter(it -> nowMs() - lostAtMs.get(it) < ms)
         .collect(Collectors.toSet());
-  }
-
-  @Override
-  public Map<NodeId, Long> silentPeers() {
-    return unheard;
   }
 
   @Override

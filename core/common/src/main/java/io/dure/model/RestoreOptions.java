@@ -90,14 +90,4 @@ public record RestoreOptions(
   public boolean hasMetadata() {
     return topics.isEmpty() || withMetadata;
   }
-
-  /** Returns these options as release 0.2.0 reads them. */
-  public RestoreOptions untagged() {
-    return new RestoreOptions(topic, newName, settings, withoutUsers);
-  }
-
-  /** Returns whether release 0.2.0 would restore something else. */
-  public boolean needsTags() {
-    return !equals(untagged());
-  }
 }

@@ -31,8 +31,4 @@ public enum ScramMechanism {
   public static Optional<ScramMechanism> find(int code) {
     return Arrays.stream(values()).filter(each -> each.code == code).findFirst();
   }
-
-  public static Optional<ScramMechanism> find(String saslName) {
-    return Arrays.stream(values()).filter(each -> each.saslName.equals(saslName)).findFirst();
-  }
 }

@@ -77,11 +77,6 @@ final class Load implements AutoCloseable {
     }
   }
 
-  /** Stops sending without waiting for acknowledgements. */
-  void stopSending() {
-    perSecond = 0;
-  }
-
   private void write() {
     long dueNs = System.nanoTime();
     int turn = 0;

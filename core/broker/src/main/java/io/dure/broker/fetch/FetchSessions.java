@@ -44,10 +44,6 @@ public final class FetchSessions {
     this.rng = rng;
   }
 
-  int size() {
-    return sessions.size();
-  }
-
   FetchPlan plan(FetchRequestData request, short version, long nowMs) {
     var metadata = new FetchMetadata(request.sessionId(), request.sessionEpoch());
     boolean byTopicId = version >= FIRST_VERSION_WITH_TOPIC_IDS;

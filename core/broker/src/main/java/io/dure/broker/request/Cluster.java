@@ -10,7 +10,6 @@ import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.runtime.peer.BrokerRequests;
 import java.nio.ByteBuffer;
 import java.util.Collection;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -70,12 +69,6 @@ public interface Cluster {
     return controller()
         .flatMap(node -> listed.contains(node) ? Optional.of(node) : listed.stream().findFirst());
   }
-
-  /**
-   * Returns the live nodes from which this node is not receiving messages (see {@link
-   * io.dure.runtime.Node#silentPeers}).
-   */
-  Map<NodeId, Long> silentPeers();
 
   /** See {@link io.dure.runtime.Node#unresponsiveSinceMs}. */
   OptionalLong unresponsiveSinceMs();

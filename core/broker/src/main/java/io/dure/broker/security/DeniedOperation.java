@@ -1,12 +1,8 @@
 package io.dure.broker.security;
 
-import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.Decision;
-import io.dure.security.PermissionType;
-import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
-import java.util.Optional;
 
 /**
  * An operation that was denied to a client one or more times.
@@ -41,21 +37,5 @@ public record DeniedOperation(
 
   DeniedOperation again(Decision now, long wallMs) {
     return new DeniedOperation(subject, now, times + 1, firstMs, wallMs);
-  }
-
-  /**
-   * Returns the ACL that would allow the operation, or empty if a DENY ACL matches, since that
-   * takes precedence.
-   */
-  public Optional<Acl> remedy() {
-    return decision instanceof Decision.ByAcl
-        ? Optional.empty()
-        : Optional.of(
-            new Acl(
-                ResourcePattern.literal(subject.type(), subject.name()),
-                subject.principal(),
-                Acl.ANY_HOST,
-                subject.operation(),
-                PermissionType.ALLOW));
   }
 }

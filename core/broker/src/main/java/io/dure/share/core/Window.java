@@ -102,10 +102,6 @@ public final class Window {
 
   // ---- time
 
-  long wallMs() {
-    return wallMs;
-  }
-
   /** Advances the wall clock, and makes the records available or unscanned that are due. */
   void setTime(long wallMs) {
     this.wallMs = wallMs;

@@ -136,19 +136,4 @@ class AccessLogTest {
     log.logDecision(ApiKeys.METADATA.name, read("later"), DENIED);
     assertThat(lines()).last().asString().contains("Topic:LITERAL:later");
   }
-
-  @Test
-  void denialByDenyAclHasNoSuggestedAcl() {
-    Acl acl =
-        new Acl(
-            ResourcePattern.literal(ResourceType.TOPIC, "orders"),
-            "User:*",
-            "*",
-            AclOperation.READ,
-            PermissionType.DENY);
-
-    log.logDecision(ApiKeys.FETCH.name, read("orders"), new Decision.ByAcl(acl));
-
-    assertThat(log.denials().getFirst().remedy()).isEmpty();
-  }
 }

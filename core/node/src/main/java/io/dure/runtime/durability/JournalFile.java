@@ -164,10 +164,6 @@ final class JournalFile {
     return damaged;
   }
 
-  long usedBytes() {
-    return end;
-  }
-
   boolean fits(int bytes) {
     return end + bytes + JournalGroup.BLOCK_BYTES <= maxBytes || !isUsed();
   }

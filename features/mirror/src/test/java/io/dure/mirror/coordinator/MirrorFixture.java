@@ -416,11 +416,6 @@ final class MirrorFixture implements Cluster, BrokerRequests {
   }
 
   @Override
-  public Map<NodeId, Long> silentPeers() {
-    return Map.of();
-  }
-
-  @Override
   public long nowMs() {
     return loop.nowMs();
   }
