@@ -421,7 +421,7 @@ class UncleanRestartWaitTest {
     client.awaitServing();
     if (replicas < brokers) {
       // Moves the partition under test away from the first controller.
-      client.createTopic("other", 1, replicas);
+      client.createTopic("other", 1, 1);
     }
     partition = new PartitionId(client.createTopic("t", 1, replicas), 0);
     List<NodeId> nodes = client.controller().image().partition(partition).orElseThrow().replicas();

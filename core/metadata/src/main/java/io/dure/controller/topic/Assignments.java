@@ -99,11 +99,14 @@ public final class Assignments {
     context.backlog().spend(Work.LOOKUP, existing.size() + partitions * replicationFactor);
     List<List<NodeId>> replicas = existing.stream().map(PartitionImage::replicas).toList();
     return new Outcome.Placed(
-        new Placement(ring, context.loads(), replicas, racks(), image.configs().leaderRacks())
-            .place(
-                partitions,
-                replicationFactor,
-                node -> isBalanced && !disks.isAbove(node, Mark.CROWDED)));
+        new Placement(
+                ring,
+                context.loads(),
+                replicas,
+                racks(),
+                image.configs().leaderRacks(),
+                node -> isBalanced && !disks.isAbove(node, Mark.CROWDED))
+            .place(partitions, replicationFactor));
   }
 
   /** Omits as many of the fuller brokers as the replication factor allows. */

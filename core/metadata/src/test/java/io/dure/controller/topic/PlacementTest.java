@@ -8,6 +8,7 @@ import io.dure.balance.ImbalanceTolerance;
 import io.dure.balance.Layout;
 import io.dure.balance.Move;
 import io.dure.balance.Planner;
+import io.dure.balance.Reason;
 import io.dure.base.LeaderRacks;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
@@ -33,7 +34,8 @@ class PlacementTest {
   private static List<List<NodeId>> place(
       List<NodeId> brokers, BrokerLoads loads, int partitions, int replicationFactor) {
     List<List<NodeId>> placed =
-        new Placement(brokers, loads, List.of()).place(partitions, replicationFactor);
+        new Placement(brokers, loads, List.of(), Map.of(), LeaderRacks.NONE, _ -> false)
+            .place(partitions, replicationFactor);
     placed.forEach(loads::add);
     return placed;
   }
@@ -80,7 +82,9 @@ class PlacementTest {
     BrokerLoads loads = new BrokerLoads();
     List<List<NodeId>> first = place(nodes(1, 2, 3), loads, 2, 3);
 
-    assertThat(new Placement(nodes(1, 2, 3), loads, first).place(2, 3))
+    assertThat(
+            new Placement(nodes(1, 2, 3), loads, first, Map.of(), LeaderRacks.NONE, _ -> false)
+                .place(2, 3))
         .containsExactly(nodes(3, 1, 2), nodes(1, 2, 3));
   }
 
@@ -100,8 +104,8 @@ class PlacementTest {
   }
 
   /**
-   * With random topics, brokers differ by at most one leader, per topic and overall, and by a few
-   * replicas.
+   * With random topics, brokers differ by at most one leader and one replica, per topic and
+   * overall.
    */
   @Test
   void loadStaysBalancedAcrossRandomTopics() {
@@ -120,10 +124,10 @@ class PlacementTest {
           topic.add(replicas);
         }
         assertThat(spread(brokers, topic::leaders)).as("seed %d", seed).isLessThanOrEqualTo(1);
-        assertThat(spread(brokers, topic::replicaCount)).as("seed %d", seed).isLessThanOrEqualTo(2);
+        assertThat(spread(brokers, topic::replicaCount)).as("seed %d", seed).isLessThanOrEqualTo(1);
       }
       assertThat(spread(brokers, loads::leaders)).as("seed %d", seed).isLessThanOrEqualTo(1);
-      assertThat(spread(brokers, loads::replicaCount)).as("seed %d", seed).isLessThanOrEqualTo(2);
+      assertThat(spread(brokers, loads::replicaCount)).as("seed %d", seed).isLessThanOrEqualTo(1);
     }
   }
 
@@ -142,7 +146,8 @@ class PlacementTest {
     List<NodeId> six = IntStream.rangeClosed(1, 6).mapToObj(NodeId::new).toList();
     six.forEach(node -> racks.put(node, "r" + (node.value() + 1) / 2));
     List<List<NodeId>> placed =
-        new Placement(six, new BrokerLoads(), List.of(), racks, LeaderRacks.NONE).place(12, 3);
+        new Placement(six, new BrokerLoads(), List.of(), racks, LeaderRacks.NONE, _ -> true)
+            .place(12, 3);
 
     assertThat(placed).allMatch(each -> each.stream().map(racks::get).distinct().count() == 3);
     for (NodeId node : six) {
@@ -152,7 +157,8 @@ class PlacementTest {
     // With fewer racks than replicas, each partition still gets the requested number of brokers.
     six.forEach(node -> racks.put(node, "r" + node.value() % 2));
     assertThat(
-            new Placement(six, new BrokerLoads(), List.of(), racks, LeaderRacks.NONE).place(4, 3))
+            new Placement(six, new BrokerLoads(), List.of(), racks, LeaderRacks.NONE, _ -> true)
+                .place(4, 3))
         .allMatch(each -> each.stream().distinct().count() == 3)
         .allMatch(each -> each.stream().map(racks::get).distinct().count() == 2);
   }
@@ -168,6 +174,7 @@ class PlacementTest {
       if (random.nextBoolean()) {
         nodes.forEach(it -> racks.put(it, "r" + it.value() % 3));
       }
+      boolean hasUnequalRacks = racks.size() % 3 != 0;
       var brokers =
           nodes.stream()
               .map(it ->
@@ -179,10 +186,16 @@ class PlacementTest {
         all.values().forEach(loads::add);
         var id = new TopicId(new UUID(1, topic));
         var placed =
-            new Placement(nodes, loads, List.of(), racks, LeaderRacks.NONE)
-                .place(random.nextInt(1, 20), random.nextInt(1, 4), _ -> true);
+            new Placement(nodes, loads, List.of(), racks, LeaderRacks.NONE, _ -> true)
+                .place(random.nextInt(1, 20), random.nextInt(1, 4));
+        var own = new BrokerLoads();
         for (int i = 0; i < placed.size(); i++) {
           all.put(new PartitionId(id, i), placed.get(i));
+          own.add(placed.get(i));
+        }
+        if (!hasUnequalRacks) {
+          assertThat(spread(nodes, own::replicaCount)).as("seed %d", seed).isLessThanOrEqualTo(1);
+          assertThat(spread(nodes, own::leaders)).as("seed %d", seed).isLessThanOrEqualTo(1);
         }
         var partitions =
             all.entrySet().stream()
@@ -193,11 +206,11 @@ class PlacementTest {
         for (Move move :
             Planner.plan(new Layout(brokers, partitions), ImbalanceTolerance.DEFAULT, 1_000)) {
           all.put(move.partition(), move.to());
-          if (move.partition()
-              .topic()
-              .equals(id)) { // Mixed replication factors in unequal racks can leave an older topic
-            // uneven.
-            assertThat(racks.size() % 3).as("%s", move).isNotZero();
+          // An exchange repairs an older topic, and may use any partition of the new one.
+          if (move.partition().topic().equals(id)) {
+            boolean isExchange =
+                move.reasons().stream().allMatch(it -> it.code() == Reason.Code.TOPIC_EXCHANGE);
+            assertThat(hasUnequalRacks || isExchange).as("%s", move).isTrue();
             changed++;
           }
         }
