@@ -29,6 +29,7 @@ import io.dure.cli.security.AuditCommand;
 import io.dure.cli.security.CaCommand;
 import io.dure.cli.security.TokenCommand;
 import io.dure.cli.security.UserCommand;
+import io.dure.cli.terminal.SelectionHint;
 import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.topic.TopicCommand;
@@ -40,6 +41,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -117,8 +119,8 @@ public final class DureCommand {
     line.setExpandAtFiles(false);
     line.setParameterExceptionHandler((error, _) -> UsageErrors.report(error));
     line.setExecutionExceptionHandler((failure, command, _) -> {
-      ("error: " + FailureText.of(failure, () -> RequiredAccess.of(command)))
-          .lines()
+      String message = "error: " + FailureText.of(failure, () -> RequiredAccess.of(command));
+      Stream.concat(message.lines(), SelectionHint.after(message).stream())
           .map(PrintableText::escape)
           .forEach(errors::println);
       return 1;

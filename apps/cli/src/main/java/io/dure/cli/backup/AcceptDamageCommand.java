@@ -55,7 +55,7 @@ final class AcceptDamageCommand extends BackupClient {
     BackupHealth health = health();
     cluster.settings().announceFallback();
     List<Damage> selected = select(health);
-    selected.forEach(new HealthLines(this::show)::printRange);
+    selected.forEach(new HealthLines(cluster.selectionOptions(), this::show)::printRange);
     if (health.unlistedRanges() > 0) {
       show("not included", HealthLines.unlisted(health));
     }

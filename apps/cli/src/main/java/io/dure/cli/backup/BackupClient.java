@@ -1,19 +1,19 @@
 package io.dure.cli.backup;
 
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.DureAdmin;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.ProgressLines;
+import io.dure.cli.terminal.SelectionHint;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.model.BackupStatus;
 import io.dure.rpc.BackupAdminRequest;
-import io.dure.text.ProgramName;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.RetriableException;
 import picocli.CommandLine.Mixin;
 
@@ -24,17 +24,18 @@ abstract class BackupClient implements Callable<Integer> {
   @Mixin ClusterOptions cluster = new ClusterOptions();
 
   <R> R send(BackupAdminRequest<R> request) throws ExecutionException, InterruptedException {
-    try {
-      return cluster.connection().dureAdmin().call(request);
-    } catch (InvalidRequestException e) {
-      throw new InvalidRequestException(cluster.addressCommands(FailureText.message(e)), e);
-    }
+    return admin().call(request);
   }
 
   /** Waits briefly, so that a frozen broker does not use up the timeout of an {@link #await}. */
   BackupStatus status() throws ExecutionException, InterruptedException {
     var request = new BackupAdminRequest.DescribeBackup();
-    return cluster.connection().dureAdmin().call(request, Math.min(cluster.timeoutMs, 15_000));
+    return admin().call(request, Math.min(cluster.timeoutMs, 15_000));
+  }
+
+  private DureAdmin admin() {
+    SelectionHint.enable(cluster.selectionOptions());
+    return cluster.connection().dureAdmin();
   }
 
   /** Repeats a step until it has a result, or until it has failed for {@code --timeout}. */
@@ -61,16 +62,17 @@ abstract class BackupClient implements Callable<Integer> {
   }
 
   void show(String label, String text) {
-    messages().line(label + ": " + cluster.addressCommands(text));
+    messages().line(label + ": " + text);
   }
 
   CommandException incomplete(int unavailableTopics) {
     return failure(
-        "the point is incomplete, because it omits %s. To find the cause, run: %s doctor"
-            .formatted(Plural.count(unavailableTopics, "unavailable topic"), ProgramName.DURE));
+        "the point is incomplete, because it omits %s. To find the cause, run: %s"
+            .formatted(
+                Plural.count(unavailableTopics, "unavailable topic"), cluster.command("doctor")));
   }
 
   CommandException failure(String text) {
-    return new CommandException(cluster.addressCommands(text));
+    return new CommandException(text);
   }
 }

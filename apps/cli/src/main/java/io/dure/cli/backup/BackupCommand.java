@@ -74,7 +74,7 @@ public final class BackupCommand {
                 .orElse(missing));
         String interval = ", taken every " + formatDuration(status.intervalMs());
         show("points", (status.isKnown() ? status.points() : "unknown") + interval);
-        new HealthLines(this::show).print(status);
+        new HealthLines(cluster.selectionOptions(), this::show).print(status);
       }
       status.attempt().ifPresent(it -> show("in progress", text(it)));
       status.problem().ifPresent(it -> show("failing", it.text()));

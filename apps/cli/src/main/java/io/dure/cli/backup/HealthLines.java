@@ -17,7 +17,7 @@ import java.util.function.BiConsumer;
  *
  * @param show receives the label and the text of each line
  */
-record HealthLines(BiConsumer<String, String> show) {
+record HealthLines(String selectionOptions, BiConsumer<String, String> show) {
   void print(BackupStatus status) {
     BackupHealth health = status.health().orElseThrow();
     show.accept(
@@ -50,7 +50,8 @@ record HealthLines(BiConsumer<String, String> show) {
     }
     for (Damage damage : health.damage()) {
       printRange(damage);
-      show.accept("  remedy", DamageRemedy.of(damage.topic(), damage.partition()));
+      show.accept(
+          "  remedy", DamageRemedy.of(selectionOptions, damage.topic(), damage.partition()));
     }
     if (health.unlistedRanges() > 0) {
       show.accept("damage", unlisted(health));

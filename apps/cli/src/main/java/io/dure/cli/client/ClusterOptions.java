@@ -2,10 +2,10 @@ package io.dure.cli.client;
 
 import io.dure.cli.terminal.Milliseconds;
 import io.dure.cli.terminal.OutputFormat;
+import io.dure.text.ProgramName;
 import io.dure.text.ShellWord;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -98,11 +98,9 @@ public final class ClusterOptions {
         + profile.map(it -> "--profile " + it + " ").orElse("");
   }
 
-  /** Adds {@link #selectionOptions} to the commands in a broker's message that lack them. */
-  public String addressCommands(String text) {
-    return text.replaceAll(
-        "dure (doctor|(mirror|backup|group|queue|config) [a-z][a-z-]*+)(?!( --\\w+)? (-b|--command-|--profile))",
-        "$0" + Matcher.quoteReplacement((" " + selectionOptions()).stripTrailing()));
+  /** Returns a command for the same cluster, such as {@code backup status}, for a hint. */
+  public String command(String words) {
+    return "%s %s %s".formatted(ProgramName.DURE, words, selectionOptions()).strip();
   }
 
   public boolean isGiven(String option) {

@@ -1,7 +1,5 @@
 package io.dure.cli.client;
 
-import static io.dure.text.ProgramName.DURE;
-
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
@@ -42,16 +40,19 @@ public final class RestoringTopics {
     try {
       return Optional.of(among(cluster, topics))
           .filter(it -> !it.isEmpty())
-          .map(it -> cluster.addressCommands(text(it)));
+          .map(it -> text(cluster, it));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return Optional.empty();
     }
   }
 
-  private static String text(List<String> topics) {
-    return "%s %s being restored from a backup, and cannot be read or written until the restore is complete; see %s backup status"
-        .formatted(Plural.shortList("topic", topics), topics.size() == 1 ? "is" : "are", DURE);
+  private static String text(ClusterOptions cluster, List<String> topics) {
+    return "%s %s being restored from a backup, and cannot be read or written until the restore is complete; see %s"
+        .formatted(
+            Plural.shortList("topic", topics),
+            topics.size() == 1 ? "is" : "are",
+            cluster.command("backup status"));
   }
 
   /** Prints a warning if the command is still running shortly, and waits for a restore. */

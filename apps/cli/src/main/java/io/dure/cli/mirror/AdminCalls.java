@@ -2,16 +2,14 @@ package io.dure.cli.mirror;
 
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.DureAdmin;
-import io.dure.cli.client.FailureText;
 import io.dure.cli.terminal.CommandException;
-import io.dure.cli.terminal.TerminalOutput;
+import io.dure.cli.terminal.SelectionHint;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorReport;
 import io.dure.text.ProgramName;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import org.apache.kafka.common.errors.InvalidRequestException;
 
 /** Sends requests to Dure's admin API. Thread-safe. */
 interface AdminCalls {
@@ -20,16 +18,12 @@ interface AdminCalls {
   /** Connects to the cluster, and waits no longer than {@code maxWaitMs} for each response. */
   static AdminCalls to(ClusterOptions cluster, int maxWaitMs) {
     DureAdmin admin = cluster.connection().dureAdmin();
-    TerminalOutput.standard().editWith(it -> cluster.json() ? it : cluster.addressCommands(it));
+    SelectionHint.enable(cluster.selectionOptions());
     int waitMs = Math.min(cluster.timeoutMs, maxWaitMs);
     return new AdminCalls() {
       @Override
       public <R> R call(AdminRequest<R> request) throws ExecutionException, InterruptedException {
-        try {
-          return admin.call(request, waitMs);
-        } catch (InvalidRequestException e) {
-          throw new InvalidRequestException(cluster.addressCommands(FailureText.message(e)), e);
-        }
+        return admin.call(request, waitMs);
       }
     };
   }

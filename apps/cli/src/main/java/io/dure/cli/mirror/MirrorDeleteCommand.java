@@ -90,7 +90,7 @@ final class MirrorDeleteCommand implements Callable<Integer> {
       throws ExecutionException, InterruptedException {
     long startNs = System.nanoTime();
     MirrorReport mirror = before;
-    TerminalOutput errors = target.errors();
+    TerminalOutput errors = TerminalOutput.standardError();
     for (long waitedMs = -1;
         mirror.sync().flatMap(SyncStatus::grownAgeMs).orElse(Long.MAX_VALUE) > waitedMs; ) {
       if (waitedMs >= READ_TIMEOUT_MS

@@ -165,7 +165,7 @@ final class MirrorPromoteCommand implements Callable<Integer> {
     var grown = change.report().sync().map(SyncStatus::grown).orElse(List.of());
     if (grown.stream().anyMatch(it -> promoted.contains(it.topic()))) {
       String text = "warning: the source has records that this cluster lacks; see ";
-      target.errors().line(text + target.command("status"));
+      TerminalOutput.standardError().line(text + target.command("status"));
     }
     return 0;
   }

@@ -37,11 +37,7 @@ final class MirrorTarget {
 
   /** Returns the stream for explanations and progress, which must not mix with JSON. */
   TerminalOutput messages() {
-    return cluster.json() ? errors() : TerminalOutput.standard();
-  }
-
-  TerminalOutput errors() {
-    return TerminalOutput.standardError().editWith(cluster::addressCommands);
+    return cluster.json() ? TerminalOutput.standardError() : TerminalOutput.standard();
   }
 
   void print(MirrorAdminRequest.Changed changed, String text) {

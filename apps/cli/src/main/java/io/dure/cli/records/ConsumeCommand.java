@@ -284,7 +284,8 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
         new ConsumeStalls(
             consumer,
             tiered -> OptionalDetails.tiers(cluster, tiered),
-            line -> TerminalOutput.standardError().line(cluster.addressCommands(line)),
+            TerminalOutput.standardError()::line,
+            cluster.selectionOptions(),
             () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     if (range.last.isPresent()) {
       return new ConsumeTail(

@@ -44,16 +44,23 @@ final class ConsumeStalls {
   private final Consumer<?, ?> consumer;
   private final Tiers tiers;
   private final Warnings warnings;
+  private final String selectionOptions;
   private final LongSupplier nowMs;
   private final Map<TopicPartition, Stall> reported = new HashMap<>();
   private Map<TopicPartition, Long> positions = Map.of();
   private long intervalMs = MIN_INTERVAL_MS;
   private long checkedMs;
 
-  ConsumeStalls(Consumer<?, ?> consumer, Tiers tiers, Warnings warnings, LongSupplier nowMs) {
+  ConsumeStalls(
+      Consumer<?, ?> consumer,
+      Tiers tiers,
+      Warnings warnings,
+      String selectionOptions,
+      LongSupplier nowMs) {
     this.consumer = consumer;
     this.tiers = tiers;
     this.warnings = warnings;
+    this.selectionOptions = selectionOptions;
     this.nowMs = nowMs;
     this.checkedMs = nowMs.getAsLong();
   }
@@ -98,7 +105,8 @@ final class ConsumeStalls {
     usage
         .lost()
         .ifPresent(lost -> {
-          warnings.print("  " + DamageRemedy.of(partition.topic(), partition.partition()));
+          warnings.print(
+              "  " + DamageRemedy.of(selectionOptions, partition.topic(), partition.partition()));
           warnings.print(
               "  To read the later records without a group, use --partition %d --offset %d"
                   .formatted(partition.partition(), lost.end()));

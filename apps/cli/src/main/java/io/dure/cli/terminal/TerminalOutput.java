@@ -11,7 +11,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.UnaryOperator;
 
 /**
  * Prints human-readable output, with aligned tables and with color on a terminal. Control
@@ -50,7 +49,6 @@ public final class TerminalOutput {
   private final OutputStream out;
   private final boolean colored;
   private Optional<IOException> failure = Optional.empty();
-  private volatile UnaryOperator<String> editor = UnaryOperator.identity();
 
   TerminalOutput(OutputStream out, boolean colored) {
     this.out = out;
@@ -72,12 +70,6 @@ public final class TerminalOutput {
     return new TerminalOutput(out, false);
   }
 
-  /** Makes this output edit each further line of text before it is printed. */
-  public TerminalOutput editWith(UnaryOperator<String> lineEditor) {
-    editor = lineEditor;
-    return this;
-  }
-
   /** Returns the text with a style applied. The result must be printed by this class. */
   public String style(Style style, String text) {
     return colored && style != Style.PLAIN
@@ -85,9 +77,12 @@ public final class TerminalOutput {
         : text;
   }
 
-  /** Prints exactly one line: line breaks in the text are escaped. */
+  /**
+   * Prints one line, whose line breaks are escaped, and its {@link SelectionHint} if it has one.
+   */
   public void line(String text) {
-    line(printable(text).getBytes(StandardCharsets.UTF_8));
+    String hint = SelectionHint.after(text).map(it -> "\n" + printable(it)).orElse("");
+    line((printable(text) + hint).getBytes(StandardCharsets.UTF_8));
   }
 
   /** Prints a line of bytes unchanged. */
@@ -119,7 +114,7 @@ public final class TerminalOutput {
   }
 
   private String printable(String text) {
-    String printable = PrintableText.escape(editor.apply(text));
+    String printable = PrintableText.escape(text);
     if (colored) {
       for (Style style : Style.values()) {
         printable = printable.replace(STYLE_MARK + style.ordinal(), style.code);

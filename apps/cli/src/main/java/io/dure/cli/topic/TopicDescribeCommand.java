@@ -20,7 +20,6 @@ import io.dure.rpc.BackupAdminRequest.DescribeTiers;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.text.Json;
-import io.dure.text.ProgramName;
 import io.dure.text.Units;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -219,10 +218,8 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
                 TopicView.rateText(topic.total(PartitionStats::recent))));
     if (restoring.contains(topic.name())) {
       output.line(
-          cluster.addressCommands(
-              "  being restored from a backup, and unavailable until that is complete; see "
-                  + ProgramName.DURE
-                  + " backup status"));
+          "  being restored from a backup, and unavailable until that is complete; see "
+              + cluster.command("backup status"));
     }
     if (isTiered(topic.name())) {
       Optional<TierUsage> total = tiers.total(topic.name(), topic.partitions().size());
@@ -255,7 +252,7 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
         .forEach((index, usage) -> {
           if (usage.lost().isPresent()) {
             output.line("  tiered  partition %d: %s".formatted(index, usage.problem().orElse("")));
-            output.line("          " + cluster.addressCommands(DamageRemedy.of(topic, index)));
+            output.line("          " + DamageRemedy.of(cluster.selectionOptions(), topic, index));
           }
         });
     tiers.of(topic).values().stream()

@@ -16,7 +16,7 @@ class HealthLinesTest {
 
   private static List<String> lines(BackupStatus status) {
     List<String> lines = new ArrayList<>();
-    new HealthLines((label, text) -> lines.add(label + ": " + text)).print(status);
+    new HealthLines("", (label, text) -> lines.add(label + ": " + text)).print(status);
     return lines;
   }
 

@@ -24,7 +24,7 @@ class ConsumeStallsTest {
   private long nowMs;
   private int requests;
   private final ConsumeStalls stalls =
-      new ConsumeStalls(consumer, _ -> describe(), warnings::add, () -> nowMs);
+      new ConsumeStalls(consumer, _ -> describe(), warnings::add, "", () -> nowMs);
 
   ConsumeStallsTest() {
     consumer.assign(List.of(DAMAGED, OTHER));
