@@ -56,13 +56,21 @@ public final class Checkup {
 
   /** Returns the findings, most urgent first. */
   public static List<Finding> of(Observations observations) {
+    return of(observations, Set.of());
+  }
+
+  /**
+   * @param lost the names of the partitions that the caller reports as {@link Code#REPLICAS_LOST}.
+   *     Starting a broker does not help them, so they are not also reported as offline
+   */
+  public static List<Finding> of(Observations observations, Set<String> lost) {
     var checkup = new Checkup(observations);
     checkup.quorum();
     checkup.brokers();
     List<BrokenLink> brokenLinks = checkup.brokenLinks();
     checkup.links(brokenLinks);
     checkup.addresses();
-    checkup.findings.addAll(PartitionCheck.of(observations, checkup.live, brokenLinks));
+    checkup.findings.addAll(PartitionCheck.of(observations, checkup.live, brokenLinks, lost));
     checkup.disks();
     checkup.findings.addAll(DamageCheck.of(observations));
     checkup.distribution();

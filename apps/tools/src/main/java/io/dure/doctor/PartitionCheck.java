@@ -37,14 +37,17 @@ final class PartitionCheck {
   }
 
   static List<Finding> of(
-      Observations observations, Set<Integer> live, List<BrokenLink> brokenLinks) {
+      Observations observations,
+      Set<Integer> live,
+      List<BrokenLink> brokenLinks,
+      Set<String> lost) {
     var check = new PartitionCheck(observations, live);
-    check.availability();
+    check.availability(lost);
     check.followers(brokenLinks, DamageCheck.unreadablePartitions(observations));
     return check.findings;
   }
 
-  private void availability() {
+  private void availability(Set<String> lost) {
     List<Partition> offline = new ArrayList<>();
     List<Partition> rejecting = new ArrayList<>();
     List<Partition> alone = new ArrayList<>();
@@ -64,6 +67,7 @@ final class PartitionCheck {
         behind.add(partition);
       }
     }
+    offline.removeIf(it -> lost.contains(it.name()));
     report(Code.PARTITION_OFFLINE, Severity.HIGH, offline);
     report(Code.WRITES_REFUSED, Severity.HIGH, rejecting);
     report(Code.WRITES_ON_ONE_DISK, Severity.MEDIUM, alone);

@@ -66,7 +66,7 @@ final class Diagnosis {
    */
   Doctor.Report report(Map<PartitionId, Long> unhealthySinceMs) {
     Observations observations = observations(unhealthySinceMs);
-    List<Finding> findings = new ArrayList<>(Checkup.of(observations));
+    List<Finding> findings = new ArrayList<>(Checkup.of(observations, lostReplicas.partitions()));
     lostReplicas.finding().ifPresent(findings::add);
     findings.addAll(lag());
     findings.addAll(backup());

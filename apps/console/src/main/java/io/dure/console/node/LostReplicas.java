@@ -65,6 +65,10 @@ final class LostReplicas {
     return failedOn(broker).stream().sorted().toList();
   }
 
+  Set<String> partitions() {
+    return Set.copyOf(partitions);
+  }
+
   Optional<Finding> finding() {
     if (partitions.isEmpty()) {
       return Optional.empty();

@@ -87,6 +87,7 @@ class DoctorTest {
     assertThat(codes())
         .filteredOn(it -> it == Code.REPLICAS_LOST || it == Code.REPLICA_FAILED)
         .containsOnly(expected);
+    assertThat(codes().contains(Code.PARTITION_OFFLINE)).isEqualTo(expected != Code.REPLICAS_LOST);
   }
 
   @Test

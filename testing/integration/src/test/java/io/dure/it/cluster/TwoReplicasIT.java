@@ -104,7 +104,7 @@ class TwoReplicasIT {
           .untilAsserted(() ->
               assertThat(dure(cluster, "doctor -o json").out())
                   .contains("REPLICAS_LOST")
-                  .doesNotContain("REPLICA_FAILED"));
+                  .doesNotContain("REPLICA_FAILED", "PARTITION_OFFLINE"));
       assertThat(dure(cluster, "broker recover").out())
           .containsPattern("t-0 +3 +1 ")
           .contains("t-0 loses any records from offset 2 onward, which only broker 1 had.");
