@@ -1,21 +1,17 @@
 package io.dure.broker.config;
 
 import io.dure.broker.config.ConfigTypes.RequestedChange;
-import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.AlterConfigsResponseData.AlterConfigsResourceResponse;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** AlterConfigs (API key 33): replaces all settings of a resource with those in the request. */
@@ -36,30 +32,20 @@ public final class AlterConfigsApi
 
   @Override
   RequestedChange change(AlterConfigsResource resource) {
-    byte type = resource.resourceType();
-    String name = resource.resourceName();
-    Set<String> seen = new HashSet<>();
-    Set<String> withoutValue = new TreeSet<>();
-    List<Command.ConfigChange> changes = new ArrayList<>();
+    var incremental =
+        new IncrementalAlterConfigsRequestData.AlterConfigsResource()
+            .setResourceType(resource.resourceType())
+            .setResourceName(resource.resourceName());
     for (AlterableConfig config : resource.configs()) {
-      if (!seen.add(config.name())) {
-        return RequestedChange.rejected(type, name, "Error due to duplicate config keys");
-      }
-      if (config.value() == null) {
-        withoutValue.add(config.name());
-      } else {
-        changes.add(new Command.ConfigChange(config.name(), Command.Change.SET, config.value()));
-      }
+      // The default operation is SET.
+      incremental
+          .configs()
+          .add(
+              new IncrementalAlterConfigsRequestData.AlterableConfig()
+                  .setName(config.name())
+                  .setValue(config.value()));
     }
-    if (!withoutValue.isEmpty()) {
-      return RequestedChange.rejected(
-          type, name, "Null value not supported for : " + String.join(",", withoutValue));
-    }
-    return ConfigTypes.target(type, name)
-        .map(
-            target -> RequestedChange.of(type, name, new Command.Alteration(target, true, changes)))
-        .orElseGet(
-            () -> RequestedChange.rejected(type, name, "Unexpected resource type " + type + "."));
+    return IncrementalAlterConfigsApi.change(incremental, true);
   }
 
   @Override

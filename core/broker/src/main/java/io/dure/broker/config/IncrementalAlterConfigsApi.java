@@ -37,6 +37,11 @@ public final class IncrementalAlterConfigsApi
 
   @Override
   RequestedChange change(AlterConfigsResource resource) {
+    return change(resource, false);
+  }
+
+  /** Converts a resource. With {@code replacesAll}, the keys that it omits are deleted. */
+  static RequestedChange change(AlterConfigsResource resource, boolean replacesAll) {
     byte type = resource.resourceType();
     String name = resource.resourceName();
     Optional<String> rejection = validateKeys(resource);
@@ -53,7 +58,8 @@ public final class IncrementalAlterConfigsApi
       String value = config.value() == null ? "" : config.value();
       changes.add(new Command.ConfigChange(config.name(), change, value));
     }
-    return RequestedChange.of(type, name, new Command.Alteration(target.get(), false, changes));
+    return RequestedChange.of(
+        type, name, new Command.Alteration(target.get(), replacesAll, changes));
   }
 
   /**
