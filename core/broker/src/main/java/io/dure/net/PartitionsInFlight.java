@@ -1,7 +1,9 @@
 package io.dure.net;
 
+import io.dure.base.PartitionHash;
 import java.util.ArrayDeque;
 import java.util.BitSet;
+import java.util.List;
 import org.apache.kafka.common.message.ProduceRequestData;
 
 /**
@@ -39,7 +41,7 @@ final class PartitionsInFlight {
     }
     var partitions = new BitSet(BITS);
     for (var topic : data.topicData()) {
-      int first = (topic.name().hashCode() + topic.topicId().hashCode()) * 0x9E3779B9;
+      int first = PartitionHash.of(List.of(topic.name(), topic.topicId()), 0);
       topic.partitionData().forEach(it -> partitions.set(Math.floorMod(first + it.index(), BITS)));
     }
     pending.add(new Pending(request, partitions));

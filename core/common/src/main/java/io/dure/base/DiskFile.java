@@ -51,6 +51,11 @@ public interface DiskFile extends AutoCloseable {
    */
   int read(long position, ByteBuffer target);
 
+  /** Reads the byte before {@code end}. An append to a block that cannot be read would fail. */
+  static void checkAppendable(DiskFile file, long end) {
+    file.read(end - 1, ByteBuffer.allocate(1));
+  }
+
   /**
    * Runs a task that reads many small parts of a range, with a reader that may need no system call
    * for each. The reader is valid only within the range and during this call, in which the file

@@ -21,12 +21,12 @@ final class DamagedRanges {
 
   /** See {@link LogRepair#recordDamage}. */
   boolean add(Damage damage) {
-    boolean isCurrent = damage.generation() == log.generation() && isInLog(damage);
-    if (isCurrent && !log.damages.contains(damage)) {
-      removeIf(each -> each.from() < damage.end() && damage.from() < each.end());
-      log.damages = Stream.concat(log.damages.stream(), Stream.of(damage)).toList();
+    if (damage.generation() != log.generation() || !isInLog(damage) || contains(damage)) {
+      return false;
     }
-    return isCurrent;
+    removeIf(each -> each.from() < damage.end() && damage.from() < each.end());
+    log.damages = Stream.concat(log.damages.stream(), Stream.of(damage)).toList();
+    return true;
   }
 
   void markUnrepairable(Damage damage) {

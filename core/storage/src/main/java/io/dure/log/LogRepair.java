@@ -83,7 +83,7 @@ public final class LogRepair {
 
   /**
    * Records a damaged range found by a scrub. The range is not returned to readers until it is
-   * repaired. Returns false and does nothing if that part of the log has changed since the scrub.
+   * repaired. Returns false and does nothing if the range is known, or has changed since the scrub.
    */
   public boolean recordDamage(Damage damage) {
     return logState.damagedRanges().add(damage);

@@ -1,11 +1,12 @@
 package io.dure.group.streams;
 
+import io.dure.base.PartitionHash;
+
 /** One partition of a subtopology, regardless of its role. */
 public record Task(String subtopology, int partition) implements Comparable<Task> {
-  /** A record's own hash is the same for many tasks, because subtopology IDs are consecutive. */
   @Override
   public int hashCode() {
-    return subtopology.hashCode() * 0x9e3779b9 + partition;
+    return PartitionHash.of(subtopology, partition);
   }
 
   @Override

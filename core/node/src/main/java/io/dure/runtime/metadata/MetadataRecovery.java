@@ -172,7 +172,9 @@ public final class MetadataRecovery {
     MetadataSnapshots snapshots = snapshots(disk);
     ReplicaStates states = states(disk);
     try {
-      StoredQuorumState stored = StoredQuorumState.read(disk);
+      var stored =
+          new StoredQuorumState(
+              states.quorum(), states.minEnd(PartitionId.METADATA), states.stoppedCleanly());
       change(
           disk,
           log -> {

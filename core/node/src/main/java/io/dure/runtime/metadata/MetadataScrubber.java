@@ -118,7 +118,8 @@ final class MetadataScrubber {
           why -> context.fatal().stop("the metadata log failed: " + why.getMessage(), why));
       return;
     }
-    if (!log.repair().recordDamage(damage)) {
+    log.repair().recordDamage(damage);
+    if (!log.repair().damages().contains(damage)) {
       return;
     }
     if (log.repair().neededFrom(damage) == damage.end()) {

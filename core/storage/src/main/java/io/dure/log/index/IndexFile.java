@@ -179,12 +179,12 @@ public final class IndexFile implements IndexReader {
     endAt(page, count);
   }
 
-  /** Reads the last stored byte. An append to a block that the device cannot read would fail. */
+  /** See {@link DiskFile#checkAppendable}. */
   public void checkAppendable() {
     Optional<DiskFile> found = stored == 0 ? Optional.empty() : files.disk().openExisting(path());
     if (found.isPresent()) {
       try (DiskFile file = found.get()) {
-        file.read((long) stored * kind.entryBytes - 1, ByteBuffer.allocate(1));
+        DiskFile.checkAppendable(file, (long) stored * kind.entryBytes);
       }
     }
   }

@@ -214,13 +214,10 @@ public final class Segment {
     file = Optional.empty();
   }
 
-  /**
-   * Reads the last byte of the batches and of the aborted transactions. An append to a block that
-   * the device cannot read would fail.
-   */
+  /** Applies {@link DiskFile#checkAppendable} to the batches and the aborted transactions. */
   public void checkAppendable() {
     if (sizeBytes > 0) {
-      file().read(sizeBytes - 1, ByteBuffer.allocate(1));
+      DiskFile.checkAppendable(file(), sizeBytes);
     }
     if (mayHaveAborted()) {
       aborted().file().checkAppendable();

@@ -94,6 +94,16 @@ public final class SeriesRules {
         && in.floor().admits(chunk.series(), log.start());
   }
 
+  /**
+   * Returns whether a compacted chunk must begin a new series. A point could read it instead of a
+   * missing chunk that an earlier leader has uploaded, and lack the value that a key had.
+   *
+   * @param earlierEnd the offset up to which an earlier leader may have uploaded the series
+   */
+  public static boolean mayReplaceFullerChunk(long from, long end, long records, long earlierEnd) {
+    return from < earlierEnd && records < end - from;
+  }
+
   /** The copies of borrowed chunks have the leader epochs of another partition. */
   private static boolean isRestored(Tip tip, Log log) {
     return log.remote().spans().stream()

@@ -28,7 +28,7 @@ import java.util.Optional;
  * @param localStart the start of the log, which may have passed that of a pinned view. {@code
  *     aborted} lacks the transactions that have ended below it
  * @param earlierEnd see {@link Tip#earlierEnd}
- * @param isCompacted whether compaction may have removed records, also under an earlier policy
+ * @param isCompacted see {@link BackupLog#mayHaveCompacted}
  */
 record ChunkPlan(
     PartitionId partition,
@@ -138,7 +138,7 @@ record ChunkPlan(
             aborted,
             localStart,
             tip.map(Tip::earlierEnd).orElse(0L),
-            log.isCompacted() || view.hasCompactedOffsets()));
+            log.mayHaveCompacted(view)));
   }
 
   private static SeriesRules.Tip readingsOf(Tip tip) {
@@ -159,8 +159,8 @@ record ChunkPlan(
    */
   Optional<Tip> write(Bucket bucket, int chunkBytes, long wallMs) {
     var scan = new ChunkScan(extents, from, before.history(), chunkBytes);
-    // A point could read this chunk instead of a missing one, and lack the value that a key had.
-    if (isCompacted && from < earlierEnd && scan.records() < scan.end() - from) {
+    if (isCompacted
+        && SeriesRules.mayReplaceFullerChunk(from, scan.end(), scan.records(), earlierEnd)) {
       return Optional.empty();
     }
     var state =

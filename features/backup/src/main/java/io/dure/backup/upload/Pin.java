@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * A partition's records as of the start of a cut.
  *
- * @param isCompacted whether compaction may have removed records, also under an earlier policy
+ * @param isCompacted see {@link BackupLog#mayHaveCompacted}
  */
 record Pin(int epoch, LogView view, double bytesPerOffset, boolean isCompacted) {
   static Pin of(BackupLog log) {
@@ -16,10 +16,7 @@ record Pin(int epoch, LogView view, double bytesPerOffset, boolean isCompacted) 
     view.pin();
     long offsets = Math.max(1, log.highWatermark() - view.start());
     return new Pin(
-        log.epoch(),
-        view,
-        (double) log.sizeBytes() / offsets,
-        log.isCompacted() || view.hasCompactedOffsets());
+        log.epoch(), view, (double) log.sizeBytes() / offsets, log.mayHaveCompacted(view));
   }
 
   BackupRequest.Range rangeTo(long end) {

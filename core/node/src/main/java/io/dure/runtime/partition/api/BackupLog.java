@@ -32,6 +32,13 @@ public interface BackupLog {
   boolean isCompacted();
 
   /**
+   * Returns whether compaction may have removed records of a view, also under an earlier policy.
+   */
+  default boolean mayHaveCompacted(LogView view) {
+    return isCompacted() || view.hasCompactedOffsets();
+  }
+
+  /**
    * Runs a step that does not wait for the device when it reads this log or its views. If it would
    * have to, it ends with an empty result, and {@code retry} runs later.
    */

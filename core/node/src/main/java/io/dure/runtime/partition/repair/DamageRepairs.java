@@ -91,13 +91,12 @@ public final class DamageRepairs {
    * @return whether the range is new
    */
   boolean onFound(ReplicaHost host, Damage damage) {
-    var range = new Range(host, damage);
     if (host.isClosed()
-        || !range.isGone()
         || (damage.end() > host.partition().highWatermark() && !host.partition().leads())
         || !host.log().repair().recordDamage(damage)) {
       return false;
     }
+    var range = new Range(host, damage);
     metrics.countDamage();
     LOG.error("{} are corrupt: {}; repairing them from another replica", range, damage.flaw());
     ranges.put(range, new Attempts(nowMs()));
