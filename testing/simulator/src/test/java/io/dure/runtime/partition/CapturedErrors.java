@@ -12,11 +12,16 @@ final class CapturedErrors {
   private CapturedErrors() {}
 
   static List<String> during(String loggerName, Runnable action) {
+    return during(loggerName, Level.ERROR, action);
+  }
+
+  /** Also collects the less severe messages, down to {@code level}. */
+  static List<String> during(String loggerName, Level level, Runnable action) {
     var logger = (Logger) LoggerFactory.getLogger(loggerName);
     var lines = new ListAppender<ILoggingEvent>();
     lines.start();
     logger.addAppender(lines);
-    logger.setLevel(Level.ERROR);
+    logger.setLevel(level);
     try {
       action.run();
     } finally {

@@ -9,9 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.dure.base.Modified;
 import io.dure.base.PartitionId;
 import io.dure.config.StorageKeys;
@@ -26,36 +23,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** Tests a log with the malformed batches that release 0.2.0 accepted. */
 @Tag("slow")
 class MalformedBatchesTest {
-  private final Logger logger = (Logger) LoggerFactory.getLogger(Scrubber.class);
-  private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
+
   private final SimCluster cluster =
       new SimCluster(21, 3, 1)
           .withTuning(
               settings -> Modified.of(settings).with(StorageKeys.SCRUB_INTERVAL_MS, 20_000L).get())
           .startAll();
   private final SimClient client = new SimClient(cluster);
-
-  @BeforeEach
-  void listen() {
-    lines.start();
-    logger.addAppender(lines);
-    logger.setLevel(Level.INFO);
-  }
-
-  @AfterEach
-  void stopListening() {
-    logger.detachAppender(lines);
-    logger.setLevel(null);
-  }
 
   @Test
   void eachReplicaReportsThemOnceAndRepairsNothing() {
@@ -108,7 +88,7 @@ class MalformedBatchesTest {
       client.awaitResponse(response);
       assertThat(response.get()).isInstanceOf(AppendOutcome.Committed.class);
     }
-    cluster.runForMs(60_000);
-    return lines.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+    return CapturedErrors.during(
+        Scrubber.class.getName(), Level.INFO, () -> cluster.runForMs(60_000));
   }
 }

@@ -53,7 +53,7 @@ final class QuorumCore implements NodeCore {
    */
   private VoterSets recovered() {
     SimLog log = node.log();
-    VoterSets voters = new VoterSets(votersAt(log.start()), log.start());
+    VoterSets voters = new VoterSets(node.world().votersAt(log.start()), log.start());
     for (long offset = log.start(); offset < log.end(); offset++) {
       if (VoterValues.isVoterChange(log.valueAt(offset))) {
         voters.appended(new VoterSets.Change(offset, VoterValues.voters(log.valueAt(offset))));
@@ -68,17 +68,13 @@ final class QuorumCore implements NodeCore {
    */
   boolean areVotersDurable() {
     SimLog.Content durable = node.log().durable();
-    List<NodeId> voters = votersAt(durable.start());
+    List<NodeId> voters = node.world().votersAt(durable.start());
     for (long offset = durable.start(); offset < durable.end(); offset++) {
       if (VoterValues.isVoterChange(durable.values()[(int) offset])) {
         voters = VoterValues.voters(durable.values()[(int) offset]);
       }
     }
     return Set.copyOf(voters).equals(Set.copyOf(quorum.voters()));
-  }
-
-  private List<NodeId> votersAt(long end) {
-    return node.world().votersAt(end);
   }
 
   /** Adds or removes voters, if this node leads and the core allows the change. */
@@ -130,7 +126,9 @@ final class QuorumCore implements NodeCore {
     switch (message) {
       case ReplicaMessage m -> {
         if (m instanceof ReplicaMessage.ResetLog resetLog) {
-          step(new QuorumEvent.VotersKnown(votersAt(resetLog.start()), resetLog.start()));
+          step(
+              new QuorumEvent.VotersKnown(
+                  node.world().votersAt(resetLog.start()), resetLog.start()));
         }
         onLocal(new ReplicaEvent.Received(from, m));
       }

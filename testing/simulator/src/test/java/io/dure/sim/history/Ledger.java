@@ -41,11 +41,15 @@ final class Ledger {
   private final List<Entry> entries = new ArrayList<>();
   private final Map<Long, Transaction> open = new HashMap<>();
 
-  /** Each node's uncommitted batches by offset. One turn can both commit and delete a batch. */
-  private final Map<NodeId, NavigableMap<Long, RecordBatch>> tails = new HashMap<>();
+  /**
+   * A node's uncommitted batches by offset. One turn can both commit and delete a batch.
+   *
+   * @param committedEnd the offset up to which {@code process} has committed them by now
+   */
+  private record Tail(
+      NavigableMap<Long, RecordBatch> batches, SimNode process, LongSupplier committedEnd) {}
 
-  /** For each process, the offset up to which the tail of its last turn is committed by now. */
-  private final Map<SimNode, LongSupplier> committedEnds = new HashMap<>();
+  private final Map<NodeId, Tail> tails = new HashMap<>();
 
   Ledger(Run run, String topic, PartitionId partition) {
     this.run = run;
@@ -80,7 +84,8 @@ final class Ledger {
     if (logEnd <= end()) {
       return;
     }
-    NavigableMap<Long, RecordBatch> tail = tails.computeIfAbsent(sim.id(), _ -> new TreeMap<>());
+    NavigableMap<Long, RecordBatch> tail =
+        tails.containsKey(sim.id()) ? tails.get(sim.id()).batches() : new TreeMap<>();
     try {
       Replica.read(log, Math.max(end(), log.history().start()), logEnd)
           .forEach(it -> tail.put(it.baseOffset(), it));
@@ -91,8 +96,9 @@ final class Ledger {
 
     long generation = log.generation();
     LongSupplier later = NodeProbe.highWatermark(sim.node(), partition);
-    committedEnds.put(
-        sim, () -> log.generation() == generation ? Math.min(later.getAsLong(), logEnd) : 0);
+    LongSupplier committedEnd =
+        () -> log.generation() == generation ? Math.min(later.getAsLong(), logEnd) : 0;
+    tails.put(sim.id(), new Tail(tail, sim, committedEnd));
   }
 
   /**
@@ -100,9 +106,9 @@ final class Ledger {
    * batch and close the replica.
    */
   void observeTail(SimNode sim) {
-    LongSupplier committedEnd = committedEnds.remove(sim);
-    if (committedEnd != null) {
-      commitUpTo(tails.get(sim.id()), committedEnd.getAsLong());
+    Tail tail = tails.get(sim.id());
+    if (tail != null && tail.process() == sim) {
+      commitUpTo(tail.batches(), tail.committedEnd().getAsLong());
     }
   }
 

@@ -57,9 +57,6 @@ final class Observer {
   /** For each partition, the newest epoch that has had a leader. */
   private final Map<PartitionId, Integer> newestEpochs = new HashMap<>();
 
-  /** The newest metadata epoch whose voter set is settled. */
-  private int settledEpoch = -1;
-
   Observer(
       NodeWorld world,
       CommittedLogs committed,
@@ -172,8 +169,8 @@ final class Observer {
       return;
     }
     int quorum = now.nodes().size() / 2 + 1;
-    // Ignore a deposed leader that has not learned of the new epoch yet.
-    boolean current = now.ledEpoch() >= settledEpoch;
+
+    boolean current = !isDeposed(PartitionId.METADATA, now.ledEpoch());
     if (!now.nodes().equals(last.voters)) {
       last.voters = now.nodes();
       world.counts().voterChanges++;
@@ -183,7 +180,7 @@ final class Observer {
       }
     }
     if (current && now.settled()) {
-      settledEpoch = now.ledEpoch();
+
       durability.onEpochOpened(PartitionId.METADATA, quorum);
     }
   }
@@ -247,7 +244,7 @@ final class Observer {
                   .formatted(replica.ledEpoch(), replica.commitQuorum()));
       if (!partition.equals(PartitionId.METADATA)) {
         // A deposed leader may open its epoch after a sole voter has taken over.
-        if (replica.ledEpoch() >= newestEpochs.get(partition)) {
+        if (!isDeposed(partition, replica.ledEpoch())) {
           durability.onEpochOpened(partition, replica.commitQuorum());
         }
         losses.opened(partition);
@@ -279,6 +276,11 @@ final class Observer {
     if (replica.highWatermark() != last.highWatermark) {
       onHighWatermarkMoved(incarnation, replica, last);
     }
+  }
+
+  /** A deposed leader may not have learned of the new epoch yet. */
+  private boolean isDeposed(PartitionId partition, int ledEpoch) {
+    return ledEpoch < newestEpochs.getOrDefault(partition, -1);
   }
 
   private void inspectJoin(
