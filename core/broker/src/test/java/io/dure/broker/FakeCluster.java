@@ -13,13 +13,13 @@ import io.dure.broker.quota.QuotaWindow;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.RequestContext;
 import io.dure.config.Feature;
-import io.dure.controller.state.TopicNames;
 import io.dure.metadata.Access;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.QuotaEntity;
+import io.dure.metadata.TopicOwner;
 import io.dure.rpc.PeerRequest;
 import io.dure.rpc.TypedRequest;
 import io.dure.runtime.partition.api.Partitions.Leadership;
@@ -128,7 +128,7 @@ public final class FakeCluster implements Cluster {
    */
   public TopicId topic(String name, int partitions) {
     var id = new TopicId(new UUID(100, ++topics));
-    write(new MetadataRecord.TopicCreated(id, name, TopicNames.isInternal(name)));
+    write(new MetadataRecord.TopicCreated(id, name, TopicOwner.isInternal(name)));
     for (int index = 0; index < partitions; index++) {
       var partition = new PartitionId(id, index);
       var leader = new NodeId(1 + index % 3);

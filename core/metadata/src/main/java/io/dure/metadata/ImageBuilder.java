@@ -83,7 +83,6 @@ final class ImageBuilder {
       return new TopicImage(
           id,
           before.name(),
-          before.internal(),
           partitions,
           configs,
           usesDefaultReplicationFactor,
@@ -225,7 +224,6 @@ final class ImageBuilder {
         new TopicImage(
             r.topic(),
             r.name(),
-            r.internal(),
             List.of(),
             Map.of(),
             false,

@@ -5,7 +5,6 @@ import io.dure.base.SortedTree;
 import io.dure.base.TopicId;
 import io.dure.model.CopySeal;
 import io.dure.security.AclSet;
-import io.dure.text.ProgramName;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -81,16 +80,12 @@ public record MirrorsImage(
     return topics.get(id).filter(it -> !it.phase().isWritable()).isPresent();
   }
 
-  /** Returns the message for a client that attempts to change a read-only topic, if it is one. */
-  public Optional<String> readOnlyReason(TopicId id) {
-    return topics
-        .get(id)
-        .filter(it -> !it.phase().isWritable())
-        .flatMap(topic ->
-            mirror(topic.mirror())
-                .map(mirror ->
-                    "Topic '%s' is a read-only copy in mirror '%s'. Write to the source cluster, or make the topic writable: %s mirror promote %2$s"
-                        .formatted(topic.name(), mirror.name(), ProgramName.DURE)));
+  /** Returns the name of the mirror that keeps a topic read-only, if there is one. */
+  public Optional<String> ownerOf(TopicId id) {
+    return topic(id)
+        .filter(_ -> isReadOnly(id))
+        .flatMap(it -> mirror(it.mirror()))
+        .map(MirrorImage::name);
   }
 
   /**

@@ -6,7 +6,7 @@ import io.dure.config.Setting;
 import io.dure.config.ShareGroupKeys;
 import io.dure.config.ShareKeys;
 import io.dure.config.TopicKeys;
-import io.dure.metadata.backup.CopiedTopics;
+import io.dure.metadata.TopicOwner.Action;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +30,11 @@ public record ShareTopics(ClusterImage image, Map<String, String> startup) {
   /** Returns why dead letters cannot be written to the topic now, with the remedy. */
   public Optional<String> deadLetterProblem(String name) {
     return deadLetterSettingProblem(name)
-        .or(() -> image.topic(name).flatMap(it -> CopiedTopics.readOnlyReason(image, it.id())));
+        .or(() ->
+            image
+                .topic(name)
+                .flatMap(it -> Action.APPEND.rejection(image, it.id()))
+                .map(TopicOwner.Rejection::reason));
   }
 
   /**
@@ -78,11 +82,6 @@ public record ShareTopics(ClusterImage image, Map<String, String> startup) {
   }
 
   private Optional<String> topicProblem(TopicImage topic) {
-    if (topic.internal()) {
-      return Optional.of(
-          "The topic '%s' is internal. Use another topic for dead letters."
-              .formatted(topic.name()));
-    }
     if (isCompacted(topic.configs())) {
       return Optional.of(
           ("The dead-letter topic '%s' is compacted, so dead letters would be lost. Use another"

@@ -24,7 +24,6 @@ import java.util.TreeMap;
 public record TopicImage(
     TopicId id,
     String name,
-    boolean internal,
     List<PartitionImage> partitions,
     Map<String, String> configs,
     boolean usesDefaultReplicationFactor,
@@ -37,25 +36,8 @@ public record TopicImage(
     configs = Map.copyOf(configs);
   }
 
-  /** Creates a live topic that is stored under its name. */
-  public TopicImage(
-      TopicId id,
-      String name,
-      boolean internal,
-      List<PartitionImage> partitions,
-      Map<String, String> configs,
-      boolean usesDefaultReplicationFactor) {
-    this(
-        id,
-        name,
-        internal,
-        partitions,
-        configs,
-        usesDefaultReplicationFactor,
-        false,
-        name,
-        OptionalLong.empty(),
-        Optional.empty());
+  public boolean internal() {
+    return TopicOwner.isInternal(name);
   }
 
   public boolean isDeleted() {
@@ -78,7 +60,6 @@ public record TopicImage(
     return new TopicImage(
         id,
         otherName,
-        internal,
         partitions,
         configs,
         usesDefaultReplicationFactor,
@@ -99,7 +80,7 @@ public record TopicImage(
 
   /** Appends the records that create this topic. */
   void addRecords(List<MetadataRecord> records) {
-    records.add(new MetadataRecord.TopicCreated(id, name, internal));
+    records.add(new MetadataRecord.TopicCreated(id, name, internal()));
     if (!storageName.equals(name)) {
       records.add(new MetadataRecord.StorageNameSet(id, storageName));
     }

@@ -61,7 +61,7 @@ class BoundedStepsTest {
 
   @Test
   void largeTopicIsOneBatchButMostOfItsLeadersFollow() {
-    var topic = new Command.NewTopic(cluster.freshId(), "t", 3_000, 3, List.of(), Map.of(), false);
+    var topic = new Command.NewTopic(cluster.freshId(), "t", 3_000, 3, List.of(), Map.of());
 
     cluster.stepOnce(
         new ControllerEvent.CommandReceived(
@@ -108,8 +108,8 @@ class BoundedStepsTest {
     cluster.create("t", 3, 3);
     List<Command.NewTopic> topics =
         IntStream.range(0, 100)
-            .mapToObj(i ->
-                new Command.NewTopic(cluster.freshId(), "u" + i, 1, 1, List.of(), Map.of(), false))
+            .mapToObj(
+                i -> new Command.NewTopic(cluster.freshId(), "u" + i, 1, 1, List.of(), Map.of()))
             .toList();
     cluster.stepOnce(
         new ControllerEvent.CommandReceived(-1, new Command.CreateTopics(topics, false), 0));
@@ -137,8 +137,7 @@ class BoundedStepsTest {
   @Test
   void resumedScanSkipsATopicThatWasErasedMeanwhile() {
     var erasedAtOnce = Map.of(TopicKeys.RESTORE_WINDOW_MS.key(), Optional.of("0"));
-    cluster.create(
-        new Command.NewTopic(cluster.freshId(), "t", 3_000, 3, List.of(), erasedAtOnce, false));
+    cluster.create(new Command.NewTopic(cluster.freshId(), "t", 3_000, 3, List.of(), erasedAtOnce));
     cluster.stepOnce(new ControllerEvent.BrokerGone(node(2)));
 
     cluster.execute(new Command.DeleteTopics(List.of(new Command.TopicRef.ByName("t"))));

@@ -149,8 +149,7 @@ final class LargeCluster {
     List<Command.NewTopic> request = new ArrayList<>();
     for (int i = 0; i < topics; i++) {
       var id = new TopicId(new UUID(1, ++ids * 0x9E3779B97F4A7C15L));
-      request.add(
-          new Command.NewTopic(id, "topic-" + ids, partitions, 3, List.of(), Map.of(), false));
+      request.add(new Command.NewTopic(id, "topic-" + ids, partitions, 3, List.of(), Map.of()));
     }
     var created = (CommandResult.TopicsCreated) execute(new Command.CreateTopics(request, false));
     if (!created.topics().stream().allMatch(topic -> topic.result().isDone())) {

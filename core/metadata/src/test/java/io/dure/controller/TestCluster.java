@@ -212,8 +212,7 @@ public final class TestCluster {
 
   public CommandResult.TopicCreation create(String name, int partitions, int replicationFactor) {
     return create(
-        new Command.NewTopic(
-            freshId(), name, partitions, replicationFactor, List.of(), Map.of(), false));
+        new Command.NewTopic(freshId(), name, partitions, replicationFactor, List.of(), Map.of()));
   }
 
   /** Sets a cluster-wide setting. */

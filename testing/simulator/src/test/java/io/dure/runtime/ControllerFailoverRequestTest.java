@@ -42,7 +42,7 @@ class ControllerFailoverRequestTest {
   /** Creates a topic and responds with "already exists" or "created". */
   private void createTopic(Node controller, Consumer<Optional<ByteBuffer>> response) {
     TopicId id = new TopicId(new UUID(cluster.rng().nextLong(), cluster.rng().nextLong()));
-    var topic = new Command.NewTopic(id, "t", 1, 3, List.of(), Map.of(), false);
+    var topic = new Command.NewTopic(id, "t", 1, 3, List.of(), Map.of());
     controller.command(
         new Command.CreateTopics(List.of(topic), false),
         Runnable::run,

@@ -367,7 +367,7 @@ class UncleanRestartWaitTest {
             && !replication.partition().equals(PartitionId.METADATA));
     var topic = new TopicId(new UUID(1, 2));
     var created = new SimClient.Pending<Optional<CommandResult>>();
-    var wanted = new Command.NewTopic(topic, "new", 1, 3, List.of(), Map.of(), false);
+    var wanted = new Command.NewTopic(topic, "new", 1, 3, List.of(), Map.of());
     client
         .controller()
         .command(new Command.CreateTopics(List.of(wanted), false), Runnable::run, created);

@@ -5,7 +5,6 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
-import io.dure.controller.state.TopicNames;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.LogRecord;
 import io.dure.runtime.Node;
@@ -114,8 +113,7 @@ public final class SimClient {
       String name, int partitions, int replicas, Map<String, Optional<String>> settings) {
     TopicId id = new TopicId(new UUID(cluster.rng().nextLong(), cluster.rng().nextLong()));
     Pending<Optional<CommandResult>> response = new Pending<>();
-    boolean internal = TopicNames.isInternal(name);
-    var topic = new Command.NewTopic(id, name, partitions, replicas, List.of(), settings, internal);
+    var topic = new Command.NewTopic(id, name, partitions, replicas, List.of(), settings);
     controller().command(new Command.CreateTopics(List.of(topic), false), DIRECT, response);
     cluster.runUntil("topic creation", 2_000, response::isDone);
     for (int i = 0; i < partitions; i++) {

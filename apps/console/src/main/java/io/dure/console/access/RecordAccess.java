@@ -4,6 +4,7 @@ import io.dure.console.node.ClusterClient.Rejected;
 import io.dure.console.node.NodeView;
 import io.dure.http.Page;
 import io.dure.http.Response;
+import io.dure.metadata.TopicOwner.Action;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 
@@ -29,9 +30,9 @@ public record RecordAccess(NodeView nodeView, UserPermissions permissions) {
     requireVisible(topic);
     permissions.require(AclOperation.READ, ResourceType.TOPIC, topic);
     var image = nodeView.image();
-    var restoring = image.topic(topic).flatMap(it -> image.backup().readOnlyReason(it.id()));
-    if (restoring.isPresent()) {
-      throw new Rejected(restoring.get());
+    var owned = image.topic(topic).flatMap(it -> Action.READ.rejection(image, it.id()));
+    if (owned.isPresent()) {
+      throw new Rejected(owned.get().reason());
     }
     long waitMs = count(0);
     if (waitMs > 0) {

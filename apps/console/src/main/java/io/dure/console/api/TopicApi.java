@@ -4,7 +4,6 @@ import io.dure.config.Scope;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.ClusterReader;
-import io.dure.console.node.MirrorLookup;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
 import io.dure.console.node.TopicStatistics;
@@ -41,7 +40,7 @@ record TopicApi(
   Response offered(Query query) {
     TopicImage topic = topic(nodeView, query);
     String name = topic.name();
-    Optional<String> mirror = MirrorLookup.copying(nodeView.image(), topic);
+    Optional<String> mirror = nodeView.image().mirrors().ownerOf(topic.id());
     boolean mayChange = mayWrite && mirror.isEmpty();
 
     return Response.json(

@@ -2,7 +2,6 @@ package io.dure.console.api;
 
 import io.dure.base.TopicId;
 import io.dure.console.node.LagMonitor.TopicLag;
-import io.dure.console.node.MirrorLookup;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PartitionSummary;
 import io.dure.console.node.TopicStatistics;
@@ -78,7 +77,7 @@ record TopicList(NodeView nodeView, TopicStatistics statistics, VisibleGroups gr
         .put("behind", partitionSummary.behind())
         .put("moving", partitionSummary.moving())
         .put("settings", topic.configs().size());
-    MirrorLookup.copying(nodeView.image(), topic).ifPresent(mirror -> json.put("mirror", mirror));
+    nodeView.image().mirrors().ownerOf(topic.id()).ifPresent(mirror -> json.put("mirror", mirror));
     row.totals().records().ifPresent(records -> json.put("records", records));
     row.totals().bytes().ifPresent(bytes -> json.put("bytes", bytes));
     row.totals().rate().ifPresent(rate -> json.put("rate", rate));

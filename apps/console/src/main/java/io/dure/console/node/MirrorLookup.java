@@ -1,8 +1,5 @@
 package io.dure.console.node;
 
-import io.dure.metadata.ClusterImage;
-import io.dure.metadata.MirrorImage;
-import io.dure.metadata.TopicImage;
 import io.dure.rpc.MirrorAdminRequest.DescribeMirrors;
 import io.dure.rpc.MirrorReport;
 import java.util.List;
@@ -23,15 +20,5 @@ public final class MirrorLookup {
         : nodeView
             .request(nodeView.self(), new DescribeMirrors(name))
             .map(DescribeMirrors.Response::mirrors);
-  }
-
-  /** Returns the name of the mirror that keeps a topic read-only, if there is one. */
-  public static Optional<String> copying(ClusterImage image, TopicImage topic) {
-    return image
-        .mirrors()
-        .topic(topic.id())
-        .filter(it -> !it.phase().isWritable())
-        .flatMap(it -> image.mirrors().mirror(it.mirror()))
-        .map(MirrorImage::name);
   }
 }

@@ -71,7 +71,7 @@ class ShareSettingChangesTest {
     Map<String, Optional<String>> configs = new HashMap<>();
     settings.forEach((key, value) -> configs.put(key, Optional.of(value)));
     return cluster
-        .create(new Command.NewTopic(cluster.freshId(), name, 1, 1, List.of(), configs, false))
+        .create(new Command.NewTopic(cluster.freshId(), name, 1, 1, List.of(), configs))
         .result();
   }
 

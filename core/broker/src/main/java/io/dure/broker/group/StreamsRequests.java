@@ -13,6 +13,7 @@ import io.dure.group.streams.Task;
 import io.dure.group.streams.TaskKey;
 import io.dure.group.streams.TaskKey.Role;
 import io.dure.group.streams.Topology;
+import io.dure.metadata.TopicOwner;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,7 @@ final class StreamsRequests {
 
   /** Returns the rejection of names that cannot be topics of an application. */
   static Optional<Rejected> invalidTopics(Set<String> names) {
-    List<String> internal = names.stream().filter(TopicNames::isInternal).toList();
+    List<String> internal = names.stream().filter(TopicOwner::isInternal).toList();
     List<String> invalid = names.stream().filter(it -> !TopicNames.isValid(it)).toList();
     if (internal.isEmpty() && invalid.isEmpty()) {
       return Optional.empty();

@@ -14,6 +14,7 @@ import io.dure.memory.MemoryBudget;
 import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
+import io.dure.metadata.TopicOwner.Action;
 import io.dure.runtime.host.ProducerActivity;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions;
@@ -172,11 +173,9 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
       slot.rejected(WireError.UNKNOWN_TOPIC_OR_PARTITION, "", Optional.empty());
       return;
     }
-    if (topic.internal() && !context.clientId().equals(ADMIN_CLIENT_ID)) {
-      slot.rejected(
-          WireError.INVALID_TOPIC_EXCEPTION,
-          "Cannot append to internal topic " + topic.name(),
-          Optional.empty());
+    var owned = Action.PRODUCE.rejection(image, topic.id());
+    if (owned.isPresent() && !(topic.internal() && context.clientId().equals(ADMIN_CLIENT_ID))) {
+      slot.rejected(owned.get().error(), owned.get().reason(), Optional.empty());
       return;
     }
     ByteBuffer batches = WireRecords.of(data).orElseGet(() -> ByteBuffer.allocate(0));

@@ -13,7 +13,6 @@ import io.dure.broker.request.RequestContext;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.CommandResult.TopicCreation;
-import io.dure.controller.state.TopicNames;
 import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
@@ -78,8 +77,7 @@ public final class CreateTopicsApi
         topic.numPartitions(),
         topic.replicationFactor(),
         assignments,
-        configs,
-        TopicNames.isInternal(topic.name()));
+        configs);
   }
 
   private static Set<String> repeated(CreateTopicsRequestData request) {

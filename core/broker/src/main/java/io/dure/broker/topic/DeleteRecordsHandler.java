@@ -9,8 +9,8 @@ import io.dure.broker.request.RequestContext;
 import io.dure.config.TopicKeys;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
+import io.dure.metadata.TopicOwner.Action;
 import io.dure.metadata.TopicSettings;
-import io.dure.metadata.backup.CopiedTopics;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
 import io.dure.security.AclOperation;
@@ -97,11 +97,9 @@ public final class DeleteRecordsHandler
     if (topic.isEmpty() || index < 0 || index >= topic.get().partitions().size()) {
       return Optional.of(WireError.UNKNOWN_TOPIC_OR_PARTITION);
     }
-    if (topic.get().internal()) {
-      return Optional.of(WireError.INVALID_TOPIC_EXCEPTION);
-    }
-    if (CopiedTopics.isReadOnly(image, topic.get().id())) {
-      return Optional.of(CopiedTopics.readOnlyError(image, topic.get().id()));
+    var owned = Action.DELETE_RECORDS.rejection(image, topic.get().id());
+    if (owned.isPresent()) {
+      return Optional.of(owned.get().error());
     }
     List<String> policy =
         TopicSettings.effective(topic.get(), image, cluster.self(), staticDefaults)

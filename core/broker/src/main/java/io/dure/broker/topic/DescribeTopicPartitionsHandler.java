@@ -10,6 +10,7 @@ import io.dure.controller.state.TopicNames;
 import io.dure.metadata.Access;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.metadata.TopicOwner;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
@@ -146,7 +147,7 @@ public final class DescribeTopicPartitionsHandler
                   rejected(
                           name,
                           TopicNames.isValid(name) ? missing : WireError.INVALID_TOPIC_EXCEPTION)
-                      .setIsInternal(TopicNames.isInternal(name))
+                      .setIsInternal(TopicOwner.isInternal(name))
                       .setTopicAuthorizedOperations(access.operations(ResourceType.TOPIC, name)));
         }
         return true;

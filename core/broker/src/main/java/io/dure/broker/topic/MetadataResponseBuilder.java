@@ -5,10 +5,10 @@ import io.dure.base.NodeId;
 import io.dure.broker.request.Ids;
 import io.dure.broker.request.RequestContext;
 import io.dure.broker.request.TopicCatalog;
-import io.dure.controller.state.TopicNames;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.metadata.TopicOwner;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
@@ -93,7 +93,7 @@ record MetadataResponseBuilder(
             .setErrorCode(error.code())
             .setName(name)
             .setTopicId(id)
-            .setIsInternal(name != null && TopicNames.isInternal(name)));
+            .setIsInternal(name != null && TopicOwner.isInternal(name)));
   }
 
   private MetadataResponseTopic withOperations(MetadataResponseTopic topic) {

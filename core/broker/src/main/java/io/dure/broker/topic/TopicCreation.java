@@ -8,8 +8,8 @@ import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.InternalTopics;
 import io.dure.broker.request.RequestContext;
-import io.dure.controller.state.TopicNames;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.TopicOwner;
 import io.dure.runtime.loop.Loop;
 import io.dure.wire.WireError;
 import java.util.Collection;
@@ -51,7 +51,7 @@ public final class TopicCreation {
       Collection<String> names, long deadlineMs, RequestContext context, Runnable then) {
     var request = new CreateTopicsRequestData().setTimeoutMs(MAX_WAIT_MS);
     names.stream()
-        .filter(name -> TopicNames.isInternal(name) || context.allowance().tryCountPartitions(1))
+        .filter(name -> TopicOwner.isInternal(name) || context.allowance().tryCountPartitions(1))
         .forEach(name -> request.topics().add(creatable(name)));
     if (request.topics().isEmpty()) {
       then.run();
@@ -66,11 +66,11 @@ public final class TopicCreation {
         context,
         response -> {
           response.topics().stream()
-              .filter(topic -> topic.numPartitions() > 1 && !TopicNames.isInternal(topic.name()))
+              .filter(topic -> topic.numPartitions() > 1 && !TopicOwner.isInternal(topic.name()))
               .forEach(topic -> context.allowance().countPartitions(topic.numPartitions() - 1));
           var entries = new Entries();
           response.topics().stream()
-              .filter(topic -> !TopicNames.isInternal(topic.name()))
+              .filter(topic -> !TopicOwner.isInternal(topic.name()))
               .forEach(
                   it -> entries.add(it.errorCode(), "created topic %s automatically", it.name()));
           Runnable next = () -> awaitTopics(names, existing(response), deadlineMs, context, once);
@@ -133,7 +133,7 @@ public final class TopicCreation {
   }
 
   private CreatableTopic creatable(String name) {
-    return TopicNames.isInternal(name)
+    return TopicOwner.isInternal(name)
         ? InternalTopics.creatable(name, settings)
         : new CreatableTopic()
             .setName(name)

@@ -6,10 +6,10 @@ import io.dure.broker.request.CompletionCounter;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
-import io.dure.controller.state.TopicNames;
 import io.dure.coordinator.ProducerRef;
 import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.TopicOwner;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.txn.NamedPartition;
@@ -201,7 +201,7 @@ public final class AddPartitionsToTxnHandler
   private static Set<String> denied(AddPartitionsToTxnTopicCollection topics, Access access) {
     Set<String> denied = new HashSet<>();
     for (AddPartitionsToTxnTopic topic : topics) {
-      if (TopicNames.isInternal(topic.name())
+      if (TopicOwner.isInternal(topic.name())
           || !access.allows(AclOperation.WRITE, ResourceType.TOPIC, topic.name())) {
         denied.add(topic.name());
       }

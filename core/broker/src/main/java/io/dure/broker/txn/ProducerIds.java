@@ -2,7 +2,8 @@ package io.dure.broker.txn;
 
 import io.dure.broker.forward.ControllerForwarder;
 import io.dure.broker.request.Cluster;
-import io.dure.metadata.backup.CopiedTopics;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.ProducerIdRange;
 import io.dure.runtime.loop.Loop;
 import io.dure.wire.WireError;
 import java.util.ArrayDeque;
@@ -49,7 +50,10 @@ public final class ProducerIds {
    * with restores. May be called from any thread.
    */
   long minId() {
-    return CopiedTopics.minProducerId(cluster.image());
+    ClusterImage image = cluster.image();
+    return Math.max(
+        image.mirrors().producerIds().map(ProducerIdRange::start).orElse(0L),
+        image.backup().minProducerId());
   }
 
   private void discardOutdatedBlock() {

@@ -43,10 +43,13 @@ record AssignableTopics(List<TopicImage> topics, boolean complete) {
     return new TopicImage(
         topic.id(),
         topic.name(),
-        topic.internal(),
         topic.partitions().subList(0, Math.min(partitions, topic.partitions().size())),
         topic.configs(),
-        topic.usesDefaultReplicationFactor());
+        topic.usesDefaultReplicationFactor(),
+        topic.requiresBothReplicas(),
+        topic.storageName(),
+        topic.deletedMs(),
+        topic.retentionPause());
   }
 
   int partitions() {

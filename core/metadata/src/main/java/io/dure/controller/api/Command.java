@@ -55,7 +55,6 @@ public sealed interface Command {
    * @param assignments the replicas by partition, in preference order; if empty, the controller
    *     places them
    * @param configs the topic's overrides; an empty value represents a null sent by the client
-   * @param internal whether this is an internal topic
    */
   record NewTopic(
       TopicId id,
@@ -63,8 +62,7 @@ public sealed interface Command {
       int partitions,
       int replicationFactor,
       List<Assignment> assignments,
-      Map<String, Optional<String>> configs,
-      boolean internal) {
+      Map<String, Optional<String>> configs) {
     public NewTopic {
       assignments = List.copyOf(assignments);
       configs = Map.copyOf(configs);
@@ -72,7 +70,7 @@ public sealed interface Command {
 
     /** Returns a topic with default settings, as used for auto-creation. */
     public static NewTopic withDefaults(TopicId id, String name) {
-      return new NewTopic(id, name, -1, -1, List.of(), Map.of(), false);
+      return new NewTopic(id, name, -1, -1, List.of(), Map.of());
     }
   }
 

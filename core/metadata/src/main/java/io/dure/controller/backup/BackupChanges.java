@@ -258,8 +258,7 @@ public final class BackupChanges {
                     topic.partitions(),
                     topic.replicationFactor(),
                     List.of(),
-                    settings,
-                    false),
+                    settings),
                 companions.toArray(MetadataRecord[]::new));
     return result.isDone()
         ? DONE

@@ -15,6 +15,7 @@ import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirrorImage;
 import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.TopicImage;
+import io.dure.metadata.TopicOwner;
 import io.dure.model.MirrorPhase;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -75,7 +76,7 @@ final class FollowedTopics {
     if (mirror.finished() || !phaseOfNewTopics().isCopying()) {
       return Optional.of("The topic appeared on the source after the mirror stopped copying.");
     }
-    if (TopicNames.isInternal(source.name())) {
+    if (TopicOwner.isInternal(source.name())) {
       return Optional.of("Internal topics are not copied.");
     }
     if (context.image().topic(source.name()).isPresent()) {
@@ -122,7 +123,7 @@ final class FollowedTopics {
         new TopicCreations(context, new Assignments(context))
             .createWith(
                 new Command.NewTopic(
-                    source.id(), source.name(), source.partitions(), -1, List.of(), configs, false),
+                    source.id(), source.name(), source.partitions(), -1, List.of(), configs),
                 new MetadataRecord.MirroredTopicChanged(entry));
     if (result.isDone()) {
       byName.put(entry.name(), entry);

@@ -15,14 +15,7 @@ public final class TopicNames {
    */
   private static final String METADATA = "__cluster_metadata";
 
-  private static final Set<String> INTERNAL =
-      Set.of("__consumer_offsets", "__transaction_state", "__share_group_state");
-
   private TopicNames() {}
-
-  public static boolean isInternal(String name) {
-    return INTERNAL.contains(name);
-  }
 
   /** Returns why a topic with this name cannot be created; empty if it can. */
   public static Optional<CommandResult.Result> rejection(String name, ControllerContext context) {

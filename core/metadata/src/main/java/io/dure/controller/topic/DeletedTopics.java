@@ -11,6 +11,7 @@ import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.RetentionPause;
 import io.dure.metadata.TopicImage;
+import io.dure.metadata.TopicOwner;
 import io.dure.security.AclOperation;
 import io.dure.security.Author;
 import io.dure.security.ResourceType;
@@ -39,7 +40,7 @@ public final class DeletedTopics {
       return rejected(
           WireError.UNKNOWN_TOPIC_ID, "The deleted topic has already been erased or restored.");
     }
-    if (TopicNames.isInternal(name)) {
+    if (TopicOwner.isInternal(name)) {
       return rejected(
           WireError.INVALID_TOPIC_EXCEPTION, "'" + name + "' is the name of an internal topic.");
     }

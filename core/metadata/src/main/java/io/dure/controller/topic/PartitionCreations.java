@@ -10,8 +10,8 @@ import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.TopicNames;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.TopicImage;
+import io.dure.metadata.TopicOwner.Action;
 import io.dure.metadata.VotingSet;
-import io.dure.metadata.backup.CopiedTopics;
 import io.dure.security.Author;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
@@ -58,9 +58,9 @@ public final class PartitionCreations {
           WireError.UNKNOWN_TOPIC_OR_PARTITION,
           "The topic '" + growth.topic() + "' does not exist.");
     }
-    Optional<String> readOnly = CopiedTopics.readOnlyReason(context.image(), topic.get().id());
-    if (readOnly.isPresent()) {
-      return new CommandResult.Result(WireError.POLICY_VIOLATION, readOnly);
+    var owned = Action.ADD_PARTITIONS.rejection(context.image(), topic.get().id());
+    if (owned.isPresent()) {
+      return CommandResult.Result.rejected(owned.get().error(), owned.get().reason());
     }
     added += Math.max(0, growth.totalPartitions() - topic.get().partitions().size());
     return added > context.settings().maxPartitionsPerRequest()

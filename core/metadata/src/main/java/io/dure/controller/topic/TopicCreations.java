@@ -12,6 +12,7 @@ import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.TopicNames;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.StorageNames;
+import io.dure.metadata.TopicOwner;
 import io.dure.metadata.TopicSettings;
 import io.dure.metadata.TwoReplicas;
 import io.dure.metadata.backup.TieredTopics;
@@ -121,7 +122,7 @@ public final class TopicCreations {
         context
             .levelRejection(records)
             .or(() ->
-                isInternal(topic)
+                TopicOwner.isInternal(topic.name())
                     ? Optional.empty()
                     : new DeletedTopics(context)
                         .admit(topic.name(), records, author, validateOnly));
@@ -168,19 +169,17 @@ public final class TopicCreations {
 
   private int requestedFactor(Command.NewTopic topic) {
     // The balancer would add an internal topic's missing replicas, with an election per partition.
-    return topic.replicationFactor() == -1 || isInternal(topic)
+    return topic.replicationFactor() == -1 || TopicOwner.isInternal(topic.name())
         ? Math.max(topic.replicationFactor(), defaultReplicationFactor(topic))
         : topic.replicationFactor();
   }
 
   private int defaultReplicationFactor(Command.NewTopic topic) {
     int known = context.knownBrokers().size();
-    int wanted = Layout.wanted(isInternal(topic), context.settings().defaultReplicationFactor());
+    int wanted =
+        Layout.wanted(
+            TopicOwner.isInternal(topic.name()), context.settings().defaultReplicationFactor());
     return Math.max(1, Math.min(wanted, known));
-  }
-
-  private static boolean isInternal(Command.NewTopic topic) {
-    return topic.internal() || TopicNames.isInternal(topic.name());
   }
 
   private Assignments.Outcome manualReplicasOf(Command.NewTopic topic) {
@@ -225,7 +224,7 @@ public final class TopicCreations {
   private List<MetadataRecord> records(Command.NewTopic topic, List<List<NodeId>> replicas) {
     List<MetadataRecord> records = new ArrayList<>();
     Map<String, String> overrides = overrides(topic);
-    boolean internal = isInternal(topic);
+    boolean internal = TopicOwner.isInternal(topic.name());
     records.add(new MetadataRecord.TopicCreated(topic.id(), topic.name(), internal));
     String storageName = StorageNames.forNewTopic(context.image(), topic.name(), topic.id());
     if (!storageName.equals(topic.name())) {

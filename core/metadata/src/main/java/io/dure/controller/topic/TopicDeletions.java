@@ -8,8 +8,8 @@ import io.dure.controller.state.CommandJob;
 import io.dure.controller.state.ControllerContext;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.TopicImage;
+import io.dure.metadata.TopicOwner.Action;
 import io.dure.metadata.TopicSettings;
-import io.dure.metadata.backup.CopiedTopics;
 import io.dure.wire.WireError;
 import java.util.HashSet;
 import java.util.List;
@@ -110,8 +110,9 @@ public final class TopicDeletions {
 
   private CommandResult.TopicDeletion delete(TopicImage topic) {
     Optional<CommandResult.Result> rejection =
-        CopiedTopics.readOnlyReason(context.image(), topic.id())
-            .map(reason -> CommandResult.Result.rejected(WireError.POLICY_VIOLATION, reason))
+        Action.DELETE
+            .rejection(context.image(), topic.id())
+            .map(it -> CommandResult.Result.rejected(it.error(), it.reason()))
             .or(() -> protection(context, topic.id()));
     if (rejection.isPresent()) {
       return new CommandResult.TopicDeletion(

@@ -9,7 +9,6 @@ import io.dure.metadata.MetadataRecord.RemoteRangeChanged;
 import io.dure.metadata.MirrorsImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
-import io.dure.text.ProgramName;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
@@ -79,14 +78,6 @@ public record BackupImage(
   /** Returns the topics of the running restore, in linear time. */
   public List<RestoredTopic> restoringTopics() {
     return restored.values().stream().filter(it -> restoring(it.id()).isPresent()).toList();
-  }
-
-  /** Returns the message for a client that attempts to change a topic that is being restored. */
-  public Optional<String> readOnlyReason(TopicId id) {
-    return restoring(id)
-        .map(_ ->
-            "The topic is being restored from a backup. Wait until this is complete: %s backup status"
-                .formatted(ProgramName.DURE));
   }
 
   /** See {@link MirrorsImage#mayClash}. */

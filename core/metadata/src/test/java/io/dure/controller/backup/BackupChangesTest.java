@@ -12,9 +12,9 @@ import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.ProducerIdRange;
 import io.dure.metadata.QuotaEntity;
+import io.dure.metadata.TopicOwner;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.BackupClaim;
-import io.dure.metadata.backup.CopiedTopics;
 import io.dure.metadata.backup.PointCount;
 import io.dure.metadata.backup.RestoreImage;
 import io.dure.metadata.format.MetadataCodec;
@@ -129,9 +129,10 @@ class BackupChangesTest {
 
   private void assertAcceptsNewProducers(TopicId... topics) {
     long id = newProducerId();
-    assertThat(id).isGreaterThanOrEqualTo(CopiedTopics.minProducerId(cluster.image));
-    long lowest = CopiedTopics.minProducerId(cluster.image);
-    assertThat(topics).noneMatch(it -> CopiedTopics.mayClash(cluster.image, it, lowest));
+    long lowest = cluster.image.backup().minProducerId();
+    assertThat(id).isGreaterThanOrEqualTo(lowest);
+    assertThat(topics).noneMatch(it -> cluster.image.mirrors().mayClash(it, id));
+    assertThat(topics).noneMatch(it -> cluster.image.backup().mayClash(it, lowest));
   }
 
   private CommandResult.Result delete(String name) {
@@ -211,8 +212,8 @@ class BackupChangesTest {
     accept(topic(SECOND, "t"));
     TopicId id = cluster.topic("t").id();
 
-    assertThat(CopiedTopics.isReadOnly(cluster.image, id)).isTrue();
-    assertThat(CopiedTopics.isReadOnly(cluster.image, earlier)).isFalse();
+    assertThat(TopicOwner.of(cluster.image, id)).isEqualTo(TopicOwner.RESTORE);
+    assertThat(TopicOwner.of(cluster.image, earlier)).isEqualTo(TopicOwner.NONE);
     assertThat(delete("t").message().orElseThrow()).contains("being restored");
     cluster.execute(
         new Command.CreatePartitions(List.of(new Command.Growth("t", 3, Optional.empty())), false));
@@ -270,7 +271,7 @@ class BackupChangesTest {
     TopicId second = restore(SECOND, "b", new BackupChange.Source("small", 1_000, false));
 
     assertThat(List.of(before, 4_999L, 5_000L, -1L))
-        .map(it -> CopiedTopics.mayClash(cluster.image, first, it))
+        .map(it -> cluster.image.backup().mayClash(first, it))
         .containsExactly(true, true, false, false);
     assertAcceptsNewProducers(first, second);
   }
@@ -287,8 +288,8 @@ class BackupChangesTest {
     var self = new BackupChange.Source(cluster.image.clusterIdText(), used + 1_000, true);
     TopicId second = restore(SECOND, "b", self);
 
-    assertThat(CopiedTopics.mayClash(cluster.image, second, used)).isTrue();
-    assertThat(CopiedTopics.mayClash(cluster.image, first, used)).isFalse();
+    assertThat(cluster.image.backup().mayClash(second, used)).isTrue();
+    assertThat(cluster.image.backup().mayClash(first, used)).isFalse();
     assertAcceptsNewProducers(first, second);
     assertThat(cluster.image.mirrors().producerIds()).contains(own);
   }

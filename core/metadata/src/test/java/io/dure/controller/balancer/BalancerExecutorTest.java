@@ -358,7 +358,7 @@ class BalancerExecutorTest extends BalancedCluster {
       int first = i % 4 < 2 ? 1 + i % 2 : 3 + i % 2;
       placed.add(new Command.Assignment(i, nodes(first, first % 2 == 0 ? first - 1 : first + 1)));
     }
-    cluster.create(new Command.NewTopic(cluster.freshId(), "t", -1, -1, placed, Map.of(), false));
+    cluster.create(new Command.NewTopic(cluster.freshId(), "t", -1, -1, placed, Map.of()));
     set(ConfigResource.ALL_BROKERS, BalanceKeys.BALANCE_PLACED.key(), "true");
     advanceTime(10_000);
     assertThat(replicaCounts(4)).containsExactly(8, 8, 8, 8);

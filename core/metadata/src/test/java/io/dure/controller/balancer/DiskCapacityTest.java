@@ -348,7 +348,7 @@ class DiskCapacityTest extends BalancedCluster {
   void forecastAllowsForRetention(String key, String value, @Nullable Long fullInMs) {
     cluster.create(
         new Command.NewTopic(
-            cluster.freshId(), "t", 1, 3, List.of(), Map.of(key, Optional.of(value)), false));
+            cluster.freshId(), "t", 1, 3, List.of(), Map.of(key, Optional.of(value))));
     rates = _ -> 1 << 20;
     runSeconds(1);
 

@@ -30,13 +30,7 @@ class ThirdReplicaTest extends BalancedCluster {
   private CommandResult.TopicCreation createWithMinimum(String minInSync) {
     return cluster.create(
         new Command.NewTopic(
-            cluster.freshId(),
-            "t",
-            3,
-            2,
-            List.of(),
-            Map.of(MIN_IN_SYNC, Optional.of(minInSync)),
-            false));
+            cluster.freshId(), "t", 3, 2, List.of(), Map.of(MIN_IN_SYNC, Optional.of(minInSync))));
   }
 
   private void alterMinimum(Command.Change how, String value) {
@@ -105,7 +99,7 @@ class ThirdReplicaTest extends BalancedCluster {
   void manualAssignmentsKeepTwo() {
     var assignments = List.of(new Command.Assignment(0, nodes(1, 2)));
     cluster.create(
-        new Command.NewTopic(cluster.freshId(), "manual", -1, -1, assignments, Map.of(), false));
+        new Command.NewTopic(cluster.freshId(), "manual", -1, -1, assignments, Map.of()));
     cluster.create("lowered", 1, 2);
     var move = new Command.Reassignment("lowered", 0, Optional.of(nodes(2, 3)));
     cluster.execute(new Command.AlterReassignments(List.of(move), true));

@@ -119,8 +119,7 @@ final class ElectionsUnderFaults {
                         1,
                         replicas,
                         List.of(),
-                        Map.of("min.insync.replicas", Optional.of(Integer.toString(minInSync))),
-                        false)),
+                        Map.of("min.insync.replicas", Optional.of(Integer.toString(minInSync))))),
                 false),
             0));
     committedBatches = batches.size();

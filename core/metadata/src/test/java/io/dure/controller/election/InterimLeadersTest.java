@@ -170,8 +170,7 @@ class InterimLeadersTest {
     var first = new Command.Assignment(0, nodes(1, 2, 3));
     var second = new Command.Assignment(1, nodes(1, 2, 3));
     cluster.create(
-        new Command.NewTopic(
-            cluster.freshId(), "t", -1, -1, List.of(first, second), Map.of(), false));
+        new Command.NewTopic(cluster.freshId(), "t", -1, -1, List.of(first, second), Map.of()));
     for (PartitionImage each : partitions()) {
       cluster.configure(new MetadataRecord.ManuallyAssigned(each.id(), false));
     }

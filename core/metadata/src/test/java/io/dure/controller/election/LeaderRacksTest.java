@@ -53,8 +53,7 @@ class LeaderRacksTest {
             -1,
             -1,
             List.of(new Command.Assignment(0, nodes(brokers))),
-            Map.of(),
-            false));
+            Map.of()));
     return partition().id();
   }
 

@@ -33,8 +33,7 @@ class RequestedElectionsTest {
             -1,
             -1,
             List.of(new Command.Assignment(0, nodes(2, 3, 1))),
-            Map.of(),
-            false));
+            Map.of()));
     var id = cluster.partition("t", 0).id();
     cluster.disconnect(2);
     cluster.respondToFence(1, id, 1, 0, 10);

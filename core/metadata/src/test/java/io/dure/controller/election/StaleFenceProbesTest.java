@@ -16,7 +16,7 @@ class StaleFenceProbesTest {
   @Test
   void replicaThatMissedAnElectionIsProbedAfterIt() {
     var replicas = List.of(new Command.Assignment(0, TestCluster.nodes(2, 3, 4, 5, 6)));
-    cluster.create(new Command.NewTopic(cluster.freshId(), "t", -1, -1, replicas, Map.of(), false));
+    cluster.create(new Command.NewTopic(cluster.freshId(), "t", -1, -1, replicas, Map.of()));
     PartitionId id = cluster.partition("t", 0).id();
     cluster.takeOver(1);
     cluster.disconnect(2);

@@ -27,8 +27,7 @@ class StuckLeadersTest {
             -1,
             -1,
             List.of(new Command.Assignment(0, nodes(replicas))),
-            Map.of(),
-            false));
+            Map.of()));
     return cluster.partition("t", 0).id();
   }
 

@@ -32,8 +32,7 @@ class VotingSetChangesTest {
             -1,
             -1,
             List.of(new Command.Assignment(0, nodes(1, 2, 3))),
-            Map.of(),
-            false));
+            Map.of()));
     cluster.reportInSync("t", 0, 1, 2, 3);
     advanceTime(100);
     return cluster.partition("t", 0).id();

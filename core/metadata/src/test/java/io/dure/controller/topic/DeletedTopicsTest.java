@@ -188,8 +188,7 @@ class DeletedTopicsTest {
 
     assertThat(cluster.create("huge", 1_001, 3).result().error())
         .isEqualTo(WireError.POLICY_VIOLATION);
-    var fitting =
-        new Command.NewTopic(cluster.freshId(), "new", 300, 3, List.of(), Map.of(), false);
+    var fitting = new Command.NewTopic(cluster.freshId(), "new", 300, 3, List.of(), Map.of());
     var validated =
         (CommandResult.TopicsCreated)
             cluster.execute(new Command.CreateTopics(List.of(fitting), true));
@@ -223,8 +222,7 @@ class DeletedTopicsTest {
     createAndDelete("test-0", 200);
     createAndDelete("test-1", 200);
     var ann = Optional.of(new Author("User:ann", "127.0.0.1"));
-    var topic =
-        new Command.NewTopic(cluster.freshId(), "test-2", 200, 3, List.of(), Map.of(), false);
+    var topic = new Command.NewTopic(cluster.freshId(), "test-2", 200, 3, List.of(), Map.of());
 
     cluster.execute(new Command.CreateTopics(List.of(topic), false, ann));
     cluster.execute(

@@ -30,19 +30,18 @@ class TopicCommandsTest {
   private final TestCluster cluster = TestCluster.of(3);
 
   private Command.NewTopic assigned(String name, Command.Assignment... assignments) {
-    return new Command.NewTopic(
-        cluster.freshId(), name, -1, -1, List.of(assignments), Map.of(), false);
+    return new Command.NewTopic(cluster.freshId(), name, -1, -1, List.of(assignments), Map.of());
   }
 
   private Command.NewTopic configured(String key, String value) {
     return new Command.NewTopic(
-        cluster.freshId(), "t", 1, 3, List.of(), Map.of(key, Optional.of(value)), false);
+        cluster.freshId(), "t", 1, 3, List.of(), Map.of(key, Optional.of(value)));
   }
 
   private void createWithTwoReplicas(String name, int partitions) {
     var settings = Map.of("min.insync.replicas", Optional.of("2"));
     cluster.create(
-        new Command.NewTopic(cluster.freshId(), name, partitions, 2, List.of(), settings, false));
+        new Command.NewTopic(cluster.freshId(), name, partitions, 2, List.of(), settings));
   }
 
   private WireError errorOf(Command.NewTopic topic) {
@@ -54,7 +53,7 @@ class TopicCommandsTest {
   private WireError errorOf(String name, int partitions, int replicationFactor) {
     return errorOf(
         new Command.NewTopic(
-            cluster.freshId(), name, partitions, replicationFactor, List.of(), Map.of(), false));
+            cluster.freshId(), name, partitions, replicationFactor, List.of(), Map.of()));
   }
 
   private CommandResult.Result grow(
@@ -238,8 +237,7 @@ class TopicCommandsTest {
                     1,
                     -1,
                     List.of(new Command.Assignment(0, nodes(1))),
-                    Map.of(),
-                    false)))
+                    Map.of())))
         .isEqualTo(WireError.INVALID_REQUEST);
   }
 
@@ -298,10 +296,24 @@ class TopicCommandsTest {
   @Test
   void internalTopicsAreMarked() {
     cluster.create(Command.NewTopic.withDefaults(cluster.freshId(), "__consumer_offsets"));
-    cluster.create(new Command.NewTopic(cluster.freshId(), "own", 1, 1, List.of(), Map.of(), true));
+    cluster.create(Command.NewTopic.withDefaults(cluster.freshId(), "__own"));
 
     assertThat(cluster.topic("__consumer_offsets").internal()).isTrue();
-    assertThat(cluster.topic("own").internal()).isTrue();
+    assertThat(cluster.topic("__own").internal()).isFalse();
+  }
+
+  /** A key's partition is its hash modulo the number of partitions. */
+  @Test
+  void topicOfCoordinatorsCannotGrow() {
+    for (String name : List.of("__consumer_offsets", "__transaction_state")) {
+      cluster.create(name, 2, 3);
+
+      CommandResult.Result result = grow(name, 3, Optional.empty());
+
+      assertThat(result.error()).isEqualTo(WireError.POLICY_VIOLATION);
+      assertThat(result.message().orElseThrow()).contains("internal topic " + name);
+      assertThat(cluster.topic(name).partitions()).hasSize(2);
+    }
   }
 
   @Test
@@ -405,8 +417,7 @@ class TopicCommandsTest {
     cluster.batchSizes.clear();
     List<Command.NewTopic> topics = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
-      topics.add(
-          new Command.NewTopic(cluster.freshId(), "t" + i, 4, 3, List.of(), Map.of(), false));
+      topics.add(new Command.NewTopic(cluster.freshId(), "t" + i, 4, 3, List.of(), Map.of()));
     }
 
     cluster.execute(new Command.CreateTopics(topics, false));

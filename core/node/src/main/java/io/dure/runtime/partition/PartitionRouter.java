@@ -6,6 +6,8 @@ import io.dure.base.TopicId;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.format.TxnMarker;
 import io.dure.log.producer.VerificationGuard;
+import io.dure.metadata.TopicOwner;
+import io.dure.metadata.TopicOwner.Action;
 import io.dure.model.Traffic;
 import io.dure.rpc.CorruptRange;
 import io.dure.runtime.host.MetadataView;
@@ -93,7 +95,7 @@ public final class PartitionRouter implements Partitions {
   @Override
   public Optional<LeaderLog> leaderLog(PartitionId partition) {
     return leader(partition)
-        .filter(_ -> metadata.image().backup().restoring(partition.topic()).isEmpty())
+        .filter(_ -> !TopicOwner.of(metadata.image(), partition.topic()).forbids(Action.READ))
         .map(HostedLeaderLog::new);
   }
 

@@ -47,8 +47,7 @@ class PartitionElectionsTest {
             -1,
             -1,
             List.of(new Command.Assignment(0, replicas)),
-            Map.of(),
-            false));
+            Map.of()));
     return cluster.partition("t", 0).id();
   }
 
@@ -251,8 +250,7 @@ class PartitionElectionsTest {
             -1,
             -1,
             List.of(new Command.Assignment(0, nodes(2, 3, 1))),
-            configs,
-            false));
+            configs));
     PartitionId id = cluster.partition("t", 0).id();
     cluster.disconnect(2);
     cluster.respondToFence(1, id, 1, joinedWithoutEnd(3), 90);
@@ -568,8 +566,7 @@ class PartitionElectionsTest {
             -1,
             -1,
             List.of(new Command.Assignment(0, nodes(2, 3, 1))),
-            Map.of("min.insync.replicas", Optional.of("3")),
-            false));
+            Map.of("min.insync.replicas", Optional.of("3"))));
     PartitionId id = cluster.partition("t", 0).id();
 
     cluster.disconnect(2);

@@ -19,6 +19,7 @@ import io.dure.controller.state.TopicNames;
 import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
+import io.dure.metadata.TopicOwner;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.RestoreImage;
 import io.dure.model.PartitionBackup;
@@ -143,7 +144,7 @@ record RestoreRequests(BackupServices services, Downloads downloads) {
   }
 
   private static Optional<String> nameRejection(String name) {
-    return TopicNames.isInternal(name)
+    return TopicOwner.isInternal(name)
         ? Optional.of("'" + name + "' is the name of an internal topic.")
         : TopicNames.validationError(name)
             .map(why -> "The topic name is invalid: " + PrintableText.escape(why) + ".");

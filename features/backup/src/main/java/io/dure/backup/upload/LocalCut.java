@@ -7,9 +7,8 @@ import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.BackupException;
 import io.dure.base.PartitionId;
 import io.dure.broker.coordinator.CoordinatorReply;
-import io.dure.broker.request.InternalTopics;
 import io.dure.broker.txn.TxnShards;
-import io.dure.metadata.TopicImage;
+import io.dure.metadata.TopicOwner;
 import io.dure.model.BackupFloor;
 import io.dure.model.PartitionBackup;
 import io.dure.rpc.BackupRequest;
@@ -79,7 +78,7 @@ final class LocalCut {
             unpin(found.keySet());
           }
           requireAll(wanted, found);
-          shards = wanted.stream().filter(it -> isOf(InternalTopics.TRANSACTIONS, it)).toList();
+          shards = wanted.stream().filter(it -> ownerOf(it) == TopicOwner.TRANSACTIONS).toList();
         });
   }
 
@@ -118,7 +117,9 @@ final class LocalCut {
 
   Async<Unit> readEnds(boolean ofGroups) {
     List<PartitionId> wanted =
-        pins.keySet().stream().filter(it -> isOf(InternalTopics.OFFSETS, it) == ofGroups).toList();
+        pins.keySet().stream()
+            .filter(it -> (ownerOf(it) == TopicOwner.GROUPS) == ofGroups)
+            .toList();
     return services
         .onLogs(wanted, (_, log) -> log.highWatermark())
         .accept(found -> {
@@ -127,8 +128,8 @@ final class LocalCut {
         });
   }
 
-  private boolean isOf(String topic, PartitionId partition) {
-    return services.image().topic(topic).map(TopicImage::id).equals(Optional.of(partition.topic()));
+  private TopicOwner ownerOf(PartitionId partition) {
+    return TopicOwner.of(services.image(), partition.topic());
   }
 
   private Pin pinOf(PartitionId partition) {

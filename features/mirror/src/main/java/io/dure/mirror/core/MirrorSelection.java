@@ -1,5 +1,6 @@
 package io.dure.mirror.core;
 
+import io.dure.metadata.TopicOwner;
 import io.dure.model.MirrorOptions;
 import io.dure.text.LinearPattern;
 import java.util.Collection;
@@ -8,14 +9,8 @@ import java.util.Set;
 
 /** The topics and groups of a source that a mirror copies. Immutable. */
 public final class MirrorSelection {
-  /** The topics that hold the state of the source's brokers. Not all are marked as internal. */
-  private static final Set<String> INTERNAL =
-      Set.of(
-          "__cluster_metadata",
-          "__consumer_offsets",
-          "__remote_log_metadata",
-          "__share_group_state",
-          "__transaction_state");
+  /** Further topics that hold the state of the source's brokers, and may not be marked internal. */
+  private static final Set<String> INTERNAL = Set.of("__cluster_metadata", "__remote_log_metadata");
 
   private final List<LinearPattern> topics;
   private final List<LinearPattern> excludedTopics;
@@ -43,6 +38,7 @@ public final class MirrorSelection {
    */
   public boolean copiesTopic(String name, boolean internal) {
     return !internal
+        && !TopicOwner.isInternal(name)
         && !INTERNAL.contains(name)
         && (topics.isEmpty() || matches(topics, name))
         && !matches(excludedTopics, name);

@@ -12,7 +12,8 @@ import io.dure.broker.request.RequestContext;
 import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
-import io.dure.metadata.backup.CopiedTopics;
+import io.dure.metadata.backup.RestoredTopic;
+import io.dure.model.CopySeal;
 import io.dure.rpc.DeadRecords.State;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareRequest.ListSummaries;
@@ -76,8 +77,20 @@ record RecordTarget(
       String text = "Partition " + name() + " has no leader. Try again shortly.";
       throw new DeniedException(new Denial(WireError.LEADER_NOT_AVAILABLE, text));
     }
-    long end = names(id.topic()) ? Long.MAX_VALUE : CopiedTopics.copiedEnd(cluster.image(), id);
+    long end = names(id.topic()) ? Long.MAX_VALUE : copiedEnd(cluster.image(), id);
     return new Found(topic, key, end, leader.get().leader(), loop);
+  }
+
+  /**
+   * Returns the offset from which a partition has records of its own, where the topic that it was
+   * copied from had others or none. Returns {@link Long#MAX_VALUE} if no such offset is known.
+   */
+  private static long copiedEnd(ClusterImage image, PartitionId id) {
+    List<Long> restored =
+        image.backup().restored().get(id.topic()).map(RestoredTopic::ends).orElse(List.of());
+    return id.index() < restored.size()
+        ? restored.get(id.index())
+        : image.mirrors().finalSeal(id).map(CopySeal::end).orElse(Long.MAX_VALUE);
   }
 
   /** Like {@link #locate}, but also finds a topic that was restored under another name. */

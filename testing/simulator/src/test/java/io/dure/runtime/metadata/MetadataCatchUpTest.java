@@ -47,7 +47,7 @@ class MetadataCatchUpTest {
 
   private void createTopicAt(NodeId node) {
     var id = new TopicId(new UUID(1, 1));
-    var topic = new Command.NewTopic(id, TOPIC, 1, 1, List.of(), Map.of(), false);
+    var topic = new Command.NewTopic(id, TOPIC, 1, 1, List.of(), Map.of());
     Pending<Optional<CommandResult>> result = new Pending<>();
     cluster
         .node(node)

@@ -72,8 +72,7 @@ final class CompactedCluster {
             "segment.ms", Optional.of("1000"),
             "min.cleanable.dirty.ratio", Optional.of("0"));
     var replicas = List.of(new Command.Assignment(0, List.of(ONE, TWO, THREE)));
-    var created =
-        new Command.NewTopic(id, topic, -1, -1, replicas, settings, topic.startsWith("__"));
+    var created = new Command.NewTopic(id, topic, -1, -1, replicas, settings);
     command(new Command.CreateTopics(List.of(created), false));
     partition = new PartitionId(id, 0);
     client.awaitLeader(partition);

@@ -80,8 +80,7 @@ class OffsetLookupFailoverTest {
           .controller()
           .command(
               new Command.CreateTopics(
-                  List.of(
-                      new Command.NewTopic(topic, "t" + round, 1, 3, List.of(), Map.of(), false)),
+                  List.of(new Command.NewTopic(topic, "t" + round, 1, 3, List.of(), Map.of())),
                   false),
               Runnable::run,
               _ -> {});

@@ -60,13 +60,7 @@ class TwoReplicasTest {
     partition = new PartitionId(new TopicId(new UUID(1, 1)), 0);
     var topic =
         new Command.NewTopic(
-            partition.topic(),
-            name,
-            -1,
-            -1,
-            List.of(new Command.Assignment(0, others)),
-            settings,
-            false);
+            partition.topic(), name, -1, -1, List.of(new Command.Assignment(0, others)), settings);
     client.execute(new Command.CreateTopics(List.of(topic), false));
     client.produceUntilCommitted(partition, "a");
     cluster.withTuning(it -> Modified.of(it).with(NodeSettings::founding, false).get());

@@ -10,7 +10,6 @@ import io.dure.broker.NodeCluster;
 import io.dure.config.BackupKeys;
 import io.dure.config.Feature;
 import io.dure.controller.api.Command;
-import io.dure.controller.state.TopicNames;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.runtime.partition.NodeProbe;
 import io.dure.sim.SimNode;
@@ -193,9 +192,7 @@ final class Deployment extends BrokerCluster {
     all.put("internal.segment.bytes", Optional.of(Integer.toString(profile.segmentBytes())));
     settings.forEach((key, value) -> all.put(key, Optional.of(value)));
     var id = new TopicId(new UUID(rng.nextLong(), rng.nextLong()));
-    var topic =
-        new Command.NewTopic(
-            id, name, partitions, replicas, List.of(), all, TopicNames.isInternal(name));
+    var topic = new Command.NewTopic(id, name, partitions, replicas, List.of(), all);
     send(new Command.CreateTopics(List.of(topic), false));
   }
 

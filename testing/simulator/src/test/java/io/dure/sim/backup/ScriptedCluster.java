@@ -9,7 +9,6 @@ import io.dure.base.TopicId;
 import io.dure.config.Setting;
 import io.dure.config.StorageKeys;
 import io.dure.controller.api.Command;
-import io.dure.controller.state.TopicNames;
 import io.dure.log.format.BatchBuilder;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.backup.RestoreImage;
@@ -143,8 +142,7 @@ final class ScriptedCluster {
             -1,
             -1,
             List.of(new Command.Assignment(0, List.of(replicas))),
-            all,
-            TopicNames.isInternal(name));
+            all);
     admin.execute(new Command.CreateTopics(List.of(topic), false));
     admin.awaitLeader(new PartitionId(topic.id(), 0));
     cluster.runForMs(20);

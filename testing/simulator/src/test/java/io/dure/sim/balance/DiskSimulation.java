@@ -124,8 +124,7 @@ public final class DiskSimulation {
     var id = new TopicId(new UUID(1, ++topics));
     cluster.execute(
         new Command.CreateTopics(
-            List.of(
-                new Command.NewTopic(id, "t" + topics, partitions, 3, List.of(), Map.of(), false)),
+            List.of(new Command.NewTopic(id, "t" + topics, partitions, 3, List.of(), Map.of())),
             false));
   }
 

@@ -7,7 +7,6 @@ import io.dure.broker.request.InternalTopics;
 import io.dure.config.Scope;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
-import io.dure.controller.state.TopicNames;
 import io.dure.metadata.QuotaEntity;
 import io.dure.runtime.loop.Async;
 import io.dure.security.Acl;
@@ -75,8 +74,7 @@ record Operator(Run run, Site site) {
     Map<String, Optional<String>> all = new TreeMap<>();
     settings.forEach((key, value) -> all.put(key, Optional.of(value)));
     var id = new TopicId(new UUID(run.rng().nextLong(), run.rng().nextLong()));
-    var topic =
-        new Command.NewTopic(id, name, partitions, -1, List.of(), all, TopicNames.isInternal(name));
+    var topic = new Command.NewTopic(id, name, partitions, -1, List.of(), all);
     site.ensure(new Command.CreateTopics(List.of(topic), false), it -> it.topic(name).isPresent());
   }
 

@@ -79,8 +79,8 @@ final class LivenessWorld implements FaultyCluster.Listener {
     world.addresses().settle();
     world.processes().start(this);
     awaitInSync();
-    createTopic(InternalTopics.TRANSACTIONS, true);
-    liveness.start(createTopic("orders", false), List.of("a", "b", "c"));
+    createTopic(InternalTopics.TRANSACTIONS);
+    liveness.start(createTopic("orders"), List.of("a", "b", "c"));
     liveness.require(0);
     List<Fault> all = List.of(Fault.values());
     for (int i = 0; i < FAULTS; i++) {
@@ -222,12 +222,11 @@ final class LivenessWorld implements FaultyCluster.Listener {
                     && it.inSync().containsAll(it.replicas()));
   }
 
-  private TopicImage createTopic(String name, boolean isInternal) {
+  private TopicImage createTopic(String name) {
     var id = new TopicId(new UUID(rng.nextLong(), rng.nextLong()));
     Map<String, Optional<String>> settings =
         replicas == 2 ? Map.of("min.insync.replicas", Optional.of("1")) : Map.of();
-    var topic =
-        new Command.NewTopic(id, name, PARTITIONS, replicas, List.of(), settings, isInternal);
+    var topic = new Command.NewTopic(id, name, PARTITIONS, replicas, List.of(), settings);
     var command = new Command.CreateTopics(List.of(topic), false);
     world.await(
         name + " is created",

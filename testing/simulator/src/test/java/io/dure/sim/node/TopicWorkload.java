@@ -6,10 +6,10 @@ import io.dure.base.TopicId;
 import io.dure.config.BalanceKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
-import io.dure.controller.state.TopicNames;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.TopicImage;
+import io.dure.metadata.TopicOwner;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
 import java.util.ArrayList;
@@ -123,8 +123,7 @@ final class TopicWorkload {
                   partitions,
                   copies,
                   List.of(),
-                  pageCacheLosses.configured(id, configs(id, copies)),
-                  false);
+                  pageCacheLosses.configured(id, configs(id, copies)));
           sim.node()
               .command(new Command.CreateTopics(List.of(topic), false), Runnable::run, _ -> {});
         });
@@ -138,8 +137,8 @@ final class TopicWorkload {
     var configs = new TreeMap<String, Optional<String>>();
     settings.forEach((key, value) -> configs.put(key, Optional.of(value)));
     Map<String, Optional<String>> all =
-        TopicNames.isInternal(name) ? configs : pageCacheLosses.configured(id, configs);
-    var topic = new Command.NewTopic(id, name, partitions, 3, List.of(), all, false);
+        TopicOwner.isInternal(name) ? configs : pageCacheLosses.configured(id, configs);
+    var topic = new Command.NewTopic(id, name, partitions, 3, List.of(), all);
     var command = new Command.CreateTopics(List.of(topic), false);
     var result = new AtomicReference<Optional<CommandResult>>(Optional.empty());
     world.await(

@@ -135,7 +135,7 @@ final class HistoryRun {
             .toList();
     var topic =
         new Command.NewTopic(
-            TOPIC_ID, TOPIC, -1, -1, assignments, history.workload().topicConfigs(), false);
+            TOPIC_ID, TOPIC, -1, -1, assignments, history.workload().topicConfigs());
     brokers.command(new Command.CreateTopics(List.of(topic), false));
   }
 

@@ -9,7 +9,7 @@ import io.dure.log.format.BatchFormat;
 import io.dure.log.producer.ProducerVerdict;
 import io.dure.log.producer.VerificationGuard;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.backup.CopiedTopics;
+import io.dure.metadata.TopicOwner.Action;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
@@ -202,12 +202,11 @@ public final class PartitionAppends {
       return Optional.of(
           partition.rejected(WireError.UNKNOWN_TOPIC_OR_PARTITION, "the topic has been deleted"));
     }
-    Optional<String> readOnly = CopiedTopics.readOnlyReason(image, topic);
-    if (readOnly.isPresent()) {
-      return Optional.of(
-          partition.rejected(CopiedTopics.readOnlyError(image, topic), readOnly.get()));
+    var owned = Action.APPEND.rejection(image, topic);
+    if (owned.isPresent()) {
+      return Optional.of(partition.rejected(owned.get().error(), owned.get().reason()));
     }
-    return CopiedTopics.mayClash(image, topic, producerId)
+    return image.mirrors().mayClash(topic, producerId) || image.backup().mayClash(topic, producerId)
         ? Optional.of(
             partition.rejected(
                 WireError.POLICY_VIOLATION,

@@ -4,6 +4,7 @@ import io.dure.base.DiskException;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.LogPosition;
 import io.dure.log.segment.LogSlice;
+import io.dure.metadata.TopicOwner.Action;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.runtime.partition.api.Partitions.Locate;
@@ -183,9 +184,9 @@ public final class PartitionReads {
    */
   static Optional<WireError> rejection(
       ReplicaHost host, boolean mayServeAsFollower, int leaderEpoch) {
-    if (host.services().metadata().image().backup().restoring(host.id().topic()).isPresent()) {
-      // An application that saw a part of the log would take it for the whole.
-      return Optional.of(WireError.OFFSET_NOT_AVAILABLE);
+    var owned = Action.READ.rejection(host.services().metadata().image(), host.id().topic());
+    if (owned.isPresent()) {
+      return Optional.of(owned.get().error());
     }
     boolean leads = host.partition().leads();
     if (!leads && mayServeAsFollower) {

@@ -6,7 +6,8 @@ import io.dure.log.settings.Retention;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.RetentionPause;
 import io.dure.metadata.TopicImage;
-import io.dure.metadata.backup.CopiedTopics;
+import io.dure.metadata.TopicOwner;
+import io.dure.metadata.TopicOwner.Action;
 import io.dure.metadata.backup.RestoredTopic;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +29,7 @@ final class EffectiveRetention {
   private EffectiveRetention() {}
 
   static Retention of(ClusterImage image, PartitionId id, PartitionLog log, long wallMs) {
-    if (CopiedTopics.isReadOnly(image, id.topic())) {
+    if (TopicOwner.of(image, id.topic()).forbids(Action.APPEND)) {
       return Retention.FOREVER;
     }
     Retention limits = log.settings().retention();

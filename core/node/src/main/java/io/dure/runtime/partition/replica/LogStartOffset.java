@@ -5,7 +5,8 @@ import io.dure.base.NodeId;
 import io.dure.config.StorageKeys;
 import io.dure.log.PartitionLog;
 import io.dure.log.settings.Retention;
-import io.dure.metadata.backup.CopiedTopics;
+import io.dure.metadata.TopicOwner;
+import io.dure.metadata.TopicOwner.Action;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
@@ -92,7 +93,7 @@ public final class LogStartOffset {
    * instead.
    */
   public boolean isReadOnly() {
-    return CopiedTopics.isReadOnly(metadata.image(), partition.image().id().topic());
+    return TopicOwner.of(metadata.image(), partition.image().id().topic()).forbids(Action.APPEND);
   }
 
   /** Returns the offset at which the copy of a read-only topic begins, and otherwise 0. */
