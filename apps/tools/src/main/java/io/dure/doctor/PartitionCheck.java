@@ -94,8 +94,9 @@ final class PartitionCheck {
     for (Partition partition : affected) {
       partition.replicas().stream().filter(it -> !isInSync(it, partition)).forEach(missing::add);
     }
-    if (code == Code.PARTITION_OFFLINE && affected.stream().anyMatch(Partition::hasSoleVoter)) {
-      // The suspended replica cannot lead, so its broker need not be named.
+    if (code == Code.PARTITION_OFFLINE
+        && (!online.containsAll(missing) || affected.stream().anyMatch(Partition::hasSoleVoter))) {
+      // A running broker need not be started, and a suspended replica cannot lead.
       missing.removeAll(online);
     }
     if (missing.isEmpty()) {

@@ -198,6 +198,18 @@ class CheckupTest {
   }
 
   @Test
+  void offlinePartitionListsNoRunningBrokerIfOthersAreOffline() {
+    brokers.set(1, broker(2, false, new Reachability.NotTried()));
+    brokers.set(2, broker(3, false, new Reachability.NotTried()));
+    partitions.set(0, partition(0, Optional.empty(), List.of(1, 2, 3), List.of(), 100));
+
+    assertThat(findings())
+        .filteredOn(it -> it.code() == Code.PARTITION_OFFLINE)
+        .singleElement()
+        .satisfies(it -> assertThat(it.facts()).containsEntry("brokers", "2, 3"));
+  }
+
+  @Test
   void offlinePartitionWhoseReplicasAreAllOnlineListsThem() {
     partitions.set(0, partition(0, Optional.empty(), List.of(1, 2, 3), List.of(1, 2, 3), 100));
 
