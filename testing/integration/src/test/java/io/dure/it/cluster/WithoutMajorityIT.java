@@ -83,6 +83,7 @@ class WithoutMajorityIT {
         new String[][] {
           {"topic", "create", "other"},
           {"produce", "orders", "-m", "a"},
+          {"consume", "orders", "--to-end"},
           {"broker", "list"},
           {"group", "list"},
           {"topic", "describe", "unknown"},

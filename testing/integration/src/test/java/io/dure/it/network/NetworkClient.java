@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 
 /**
@@ -96,6 +97,24 @@ final class NetworkClient implements AutoCloseable {
   /** Stops the producers, and reads all acknowledged records. */
   void assertEachRecordIsReadOnce() throws IOException {
     assertThat(execute("verify")).isEqualTo("0 missing, 0 duplicated");
+  }
+
+  /** Starts a consumer of all partitions. */
+  void startFollowing() throws IOException {
+    assertThat(execute("follow")).isEmpty();
+    awaitFollowed();
+  }
+
+  /** Waits until that consumer has all acknowledged records. */
+  void awaitFollowed() {
+    patiently().untilAsserted(() -> assertThat(execute("unread")).isEqualTo("0"));
+  }
+
+  /** Returns the leaders in a broker's Metadata response, each with its partition and epoch. */
+  List<String> leaders(int node) throws IOException {
+    return Stream.of(execute("leaders " + NetworkCluster.name(node)).split(" ", -1))
+        .filter(it -> !it.isEmpty())
+        .toList();
   }
 
   int controller() throws IOException {

@@ -1,5 +1,6 @@
 package io.dure.it.network;
 
+import io.dure.it.fixture.RawConnection;
 import io.dure.net.tls.ClientContext;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
 import java.net.HttpURLConnection;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -35,6 +37,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -58,6 +63,7 @@ public final class NetworkClientMain {
   private final Admin admin;
   private final List<Writer> writers = new ArrayList<>();
   private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+  private final Set<String> followed = ConcurrentHashMap.newKeySet();
   private int partitions;
   private volatile boolean isStopped;
 
@@ -109,6 +115,9 @@ public final class NetworkClientMain {
           "" + admin.describeMetadataQuorum().quorumInfo().get(20, TimeUnit.SECONDS).leaderId();
       case "lagging" -> findLaggingPartitions();
       case "get" -> get(words[1]);
+      case "follow" -> startFollowing();
+      case "unread" -> "" + acknowledged.stream().filter(it -> !followed.contains(it)).count();
+      case "leaders" -> findLeaders(words[1]);
       case "verify" -> verify();
       default -> throw new IllegalArgumentException(words[0]);
     };
@@ -124,6 +133,35 @@ public final class NetworkClientMain {
     }
     writers.forEach(writer -> writer.thread.start());
     return "";
+  }
+
+  /** Starts a consumer that refreshes its metadata only if a broker gives it a reason. */
+  private String startFollowing() {
+    var own = new HashMap<>(settings);
+    own.put("metadata.max.age.ms", Integer.MAX_VALUE);
+    var consumer = new KafkaConsumer<>(own, new StringDeserializer(), new StringDeserializer());
+    consumer.assign(
+        IntStream.range(0, partitions).mapToObj(i -> new TopicPartition(TOPIC, i)).toList());
+    consumer.seekToBeginning(consumer.assignment());
+    Thread.ofPlatform()
+        .start(() -> {
+          while (!isStopped) {
+            consumer.poll(Duration.ofMillis(200)).forEach(record -> followed.add(record.value()));
+          }
+        });
+    return "";
+  }
+
+  /** Returns the leaders that one broker names, as PARTITION/EPOCH=LEADER. Requires plaintext. */
+  private String findLeaders(String host) throws IOException {
+    try (var broker = new RawConnection(new Socket(host, NetworkCluster.PORT))) {
+      MetadataResponseData response =
+          broker.sendAndReceive(ApiKeys.METADATA, 12, new MetadataRequestData().setTopics(null));
+      return response.topics().find(TOPIC).partitions().stream()
+          .filter(it -> it.leaderId() >= 0)
+          .map(it -> "%d/%d=%d".formatted(it.partitionIndex(), it.leaderEpoch(), it.leaderId()))
+          .collect(Collectors.joining(" "));
+    }
   }
 
   /** The console uses TLS if the brokers do. */

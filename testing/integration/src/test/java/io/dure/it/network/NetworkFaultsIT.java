@@ -119,6 +119,24 @@ class NetworkFaultsIT {
     cluster.network().drop(flows);
   }
 
+  @Test
+  void isolatedBrokerNamesNoOtherLeaderAndKeepsNoConsumer() throws Exception {
+    startWriting(THREE);
+    client.startFollowing();
+    patiently().until(() -> client.leaders(3).stream().anyMatch(it -> it.endsWith("=3")));
+    List<String> appointed = client.leaders(3);
+
+    for (int other : List.of(1, 2)) {
+      cluster.network().dropConnections(cluster.host(3), cluster.host(other), PORT);
+      cluster.network().dropConnections(cluster.host(other), cluster.host(3), PORT);
+    }
+    client.assertWritesContinue(Duration.ofSeconds(90), Duration.ofSeconds(5));
+
+    client.awaitFollowed();
+    assertThat(client.leaders(3)).isSubsetOf(appointed);
+    assertRecovery();
+  }
+
   @Tag("soak")
   @Test
   void controlConnectionThatLosesAllPacketsIsReplaced() throws Exception {
