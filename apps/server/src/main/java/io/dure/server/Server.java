@@ -12,6 +12,7 @@ import io.dure.config.StorageKeys;
 import io.dure.memory.Budget;
 import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.ClusterImage;
+import io.dure.net.UnreadWrites;
 import io.dure.net.peer.PeerLinks;
 import io.dure.rpc.PeerRequest.ReadAuditFile;
 import io.dure.runtime.Node;
@@ -372,6 +373,7 @@ final class Server {
             config.sizing().tailCacheGrows() ? MachineMemory.ofThisProcess() : SpareMemory.NONE,
             fatalErrors);
     Node fresh = NodeFactory.create(config, identity, environment);
+    fresh.setUnreadWrites(new UnreadWrites(threads.sockets(), clock));
     peerEvents.onOpened(fresh);
     starter.onOpened(identity.node(), fresh.metadata(), () -> startNode(fresh));
     if (starter.waitsFor().isPresent()) {

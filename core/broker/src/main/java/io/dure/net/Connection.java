@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.kafka.common.network.PlaintextTransportLayer;
 import org.apache.kafka.common.network.TransportLayer;
@@ -451,8 +452,14 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
   }
 
   @Override
+  public Optional<BooleanSupplier> markUnreadWrites() {
+    return departure.isAffected() ? frames.mark() : Optional.empty();
+  }
+
+  @Override
   public boolean dismiss() throws IOException {
-    departure.advance(requests.owesResponse() || !unsent.isEmpty(), idleMs(), inbound.nowMs());
+    long idleMs = transport.isMute() ? 0 : idleMs(); // an unread socket may be full of requests
+    departure.advance(requests.owesResponse() || !unsent.isEmpty(), idleMs, inbound.nowMs());
     return departure.isPending(inbound.nowMs());
   }
 

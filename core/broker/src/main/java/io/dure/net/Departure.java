@@ -59,6 +59,11 @@ final class Departure {
     }
   }
 
+  /** Returns whether the client has sent a batch without a producer ID. */
+  boolean isAffected() {
+    return state != State.UNAFFECTED;
+  }
+
   boolean discards(RequestFrame request) {
     return (state == State.FINISHING || state == State.HALF_CLOSED)
         && !(request instanceof RequestFrame.Decoded decoded && decoded.isUnacknowledged());

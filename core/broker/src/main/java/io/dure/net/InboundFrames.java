@@ -1,9 +1,11 @@
 package io.dure.net;
 
 import io.dure.base.Identity;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.network.TransportLayer;
 
 /**
@@ -15,6 +17,9 @@ final class InboundFrames {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
   private static final int SCARCE_READ_BYTES = FrameReader.HEAD_BYTES;
+
+  /** The most that Linux keeps by default in the socket of a sender that has to wait. */
+  private static final int SENDER_BUFFER_BYTES = 4 << 20;
 
   /** The connection that receives the frames. */
   interface Receiver {
@@ -61,6 +66,11 @@ final class InboundFrames {
 
   private int checksWithoutBytes;
   private int missingAtCheck;
+
+  /** The bytes that have been split into frames since the connection began. */
+  private long parsedBytes;
+
+  private boolean hasPaused;
   private boolean closed;
 
   InboundFrames(
@@ -94,7 +104,10 @@ final class InboundFrames {
       pause(in);
       return false;
     }
-    switch (reader.next(in)) {
+    int start = in.position();
+    var step = reader.next(in);
+    parsedBytes += in.position() - start;
+    switch (step) {
       case NEED_MORE -> {
         dropUnparsed();
         if (transport.isMute()) {
@@ -119,7 +132,29 @@ final class InboundFrames {
         || (!reader.isMidFrame() && receiver.isPausedBefore(next.remaining()));
   }
 
+  /**
+   * Returns a test of whether the frames that have been sent by now have been delivered. Empty if
+   * the socket has always been read without delay.
+   */
+  Optional<BooleanSupplier> mark() {
+    if (!hasPaused) {
+      return Optional.empty();
+    }
+    long endBytes = parsedBytes + unparsed.remaining() + socketBytes() + SENDER_BUFFER_BYTES;
+    return Optional.of(
+        () -> closed || parsedBytes >= endBytes || (!transport.isMute() && socketBytes() == 0));
+  }
+
+  private int socketBytes() {
+    try {
+      return transport.socketChannel().socket().getInputStream().available();
+    } catch (IOException _) {
+      return 0; // the next read fails too, and closes the connection
+    }
+  }
+
   private void pause(ByteBuffer in) {
+    hasPaused = true;
     transport.removeInterestOps(SelectionKey.OP_READ);
     if (!in.hasRemaining()) {
       dropUnparsed();

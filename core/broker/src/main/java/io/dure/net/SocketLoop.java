@@ -14,8 +14,10 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +51,14 @@ public final class SocketLoop implements IoSource {
      */
     default boolean dismiss() throws IOException {
       return false;
+    }
+
+    /**
+     * Returns a test of whether the bytes that the client has sent by now have been processed.
+     * Empty unless they may be a backlog of a producer without idempotence.
+     */
+    default Optional<BooleanSupplier> markUnreadWrites() {
+      return Optional.empty();
     }
 
     /** Closes the socket; does nothing if it is closed. */
@@ -209,6 +219,13 @@ public final class SocketLoop implements IoSource {
           });
     }
     return !pending.isEmpty();
+  }
+
+  /** Returns a modifiable list of the results of {@link Channel#markUnreadWrites}. */
+  List<BooleanSupplier> markUnreadWrites() {
+    List<BooleanSupplier> marks = new ArrayList<>();
+    channels.forEach(channel -> channel.markUnreadWrites().ifPresent(marks::add));
+    return marks;
   }
 
   @Override

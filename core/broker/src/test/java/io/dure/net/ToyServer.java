@@ -32,6 +32,7 @@ import java.util.function.Consumer;
  */
 final class ToyServer implements AutoCloseable {
   private final List<EventLoop> loops = new ArrayList<>();
+  private final List<SocketLoop> sockets = new ArrayList<>();
   final Listener listener;
   final PeerLinks peers;
   final MemoryBudgets memory = MemoryBudgets.ofHeap(256 << 20);
@@ -80,7 +81,6 @@ final class ToyServer implements AutoCloseable {
       BrokerSecurity security)
       throws IOException {
     var clock = new SystemClock();
-    var sockets = new ArrayList<SocketLoop>();
     for (int i = 0; i < loopCount; i++) {
       var source = new SocketLoop();
       var loop =
@@ -129,6 +129,16 @@ final class ToyServer implements AutoCloseable {
   /** Blocks all event loops until {@code end} completes. */
   void pause(CompletableFuture<?> end) {
     loops.forEach(loop -> loop.execute(end::join));
+  }
+
+  /** Calls {@link SocketLoop#dismissClients} on the first loop. */
+  boolean dismissClients() {
+    return CompletableFuture.supplyAsync(sockets.getFirst()::dismissClients, loop(0)::execute)
+        .join();
+  }
+
+  UnreadWrites unreadWrites() {
+    return new UnreadWrites(sockets, new SystemClock());
   }
 
   EventLoop loop(int index) {

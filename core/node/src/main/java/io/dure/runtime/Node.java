@@ -482,6 +482,11 @@ public final class Node {
                 .step());
   }
 
+  /** See {@link PartitionRouter#setUnreadWrites}. */
+  public void setUnreadWrites(Executor afterUnread) {
+    partitions.setUnreadWrites(afterUnread);
+  }
+
   /** See {@link PartitionRouter#afterForwarded}. */
   public void afterForwarded(Runnable then) {
     partitions.afterForwarded(then);

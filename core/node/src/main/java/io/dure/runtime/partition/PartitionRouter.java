@@ -214,6 +214,15 @@ public final class PartitionRouter implements Partitions {
     replicasByLoop.forEach(it -> it.loop().run(() -> it.unsequenced().afterForwarded(countDown)));
   }
 
+  /**
+   * Sets the executor that runs a task, on any thread, once the batches without a producer ID that
+   * wait in this broker's sockets have been submitted.
+   */
+  public void setUnreadWrites(Executor afterUnread) {
+    replicasByLoop.forEach(
+        it -> it.loop().execute(() -> it.unsequenced().setUnreadWrites(afterUnread)));
+  }
+
   private AppendOutcome.Rejected rejectedAbsent(PartitionId partition) {
     return new AppendOutcome.Rejected(
         absent(partition),

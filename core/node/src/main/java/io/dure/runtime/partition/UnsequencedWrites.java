@@ -19,6 +19,7 @@ import io.dure.runtime.partition.replica.ReplicaServices;
 import io.dure.runtime.peer.BrokerRequests;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -31,8 +32,8 @@ import java.util.function.Supplier;
 final class UnsequencedWrites {
   private static final long EXPIRY_INTERVAL_MS = 30_000;
 
-  /** The time in which this node reads the batches that are already on their way to it. */
-  private static final long READ_MS = 50;
+  /** The time in which the batches that are already on their way reach this node. */
+  private static final long TRANSIT_MS = 50;
 
   private final LoopContext context;
   private final ReplicaServices services;
@@ -40,6 +41,7 @@ final class UnsequencedWrites {
   private final ProducerAdmission admission;
   private final Forwarder forwarder;
   private final ForwardBarrier barrier;
+  private Executor afterUnread = Runnable::run;
   private long nextExpiryMs = Long.MIN_VALUE;
 
   UnsequencedWrites(
@@ -83,6 +85,11 @@ final class UnsequencedWrites {
         };
     this.forwarder = new Forwarder(context, services.metadata(), requests, replicas);
     this.barrier = new ForwardBarrier(context, requests, this::otherBrokers, forwarder::submit);
+  }
+
+  /** See {@link PartitionRouter#setUnreadWrites}. */
+  void setUnreadWrites(Executor executor) {
+    afterUnread = executor;
   }
 
   private Collection<NodeId> otherBrokers() {
@@ -142,7 +149,9 @@ final class UnsequencedWrites {
       respond.accept(new AwaitForwarded.Response(false));
     } else {
       Runnable done = () -> respond.accept(new AwaitForwarded.Response(true));
-      context.loop().schedule(READ_MS, () -> afterWrites(partition, request.epoch(), done));
+      Runnable follow =
+          () -> context.loop().execute(() -> afterWrites(partition, request.epoch(), done));
+      context.loop().schedule(TRANSIT_MS, () -> afterUnread.execute(follow));
     }
   }
 
