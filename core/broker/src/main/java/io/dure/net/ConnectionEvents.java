@@ -29,6 +29,7 @@ final class ConnectionEvents implements ConnectionSignals {
   private final Consumer<Boolean> onUnsequencedWrite;
   private final SequencedMap<String, Runnable> atEnd = new LinkedHashMap<>();
   private Optional<Runnable> whenAwaited = Optional.empty();
+  private boolean isHeld;
   private boolean ended;
   private boolean backlogged;
   private long allowedIdleMs;
@@ -77,8 +78,19 @@ final class ConnectionEvents implements ConnectionSignals {
     }
   }
 
+  @Override
+  public Runnable holdLaterRequests() {
+    isHeld = true;
+    return () -> {
+      isHeld = false;
+      if (!ended) {
+        resume.run();
+      }
+    };
+  }
+
   boolean isBacklogged() {
-    return backlogged;
+    return backlogged || isHeld;
   }
 
   @Override

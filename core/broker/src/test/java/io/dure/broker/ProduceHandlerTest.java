@@ -180,6 +180,25 @@ class ProduceHandlerTest {
   }
 
   @Test
+  void acksZeroWaitsForPartitionThatThisBrokerHasNotLearnedOf() {
+    var added = new PartitionId(topic, 3);
+    cluster.unapplied.add(new MetadataRecord.PartitionCreated(added, List.of(cluster.self())));
+    partitions.lead(added, 0);
+
+    var reply = start(produce(9, 3, batch()).setAcks((short) 0), 9);
+
+    assertThat(reply.closeReason()).isEmpty();
+    assertThat(partitions.appended).hasSize(1);
+  }
+
+  @Test
+  void acksZeroForUnknownPartitionClosesConnection() {
+    var reply = start(produce(9, 3, batch()).setAcks((short) 0), 9);
+
+    assertThat(reply.closeReason()).hasValueSatisfying(why -> assertThat(why).contains("t-3"));
+  }
+
+  @Test
   void failureWithAcksZeroClosesConnection() {
     var reply = start(produce(9, 1, batch()).setAcks((short) 0), 9);
 

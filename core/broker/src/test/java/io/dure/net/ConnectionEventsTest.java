@@ -2,6 +2,7 @@ package io.dure.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Tests when a delayed fetch is completed early. */
@@ -19,6 +20,20 @@ class ConnectionEventsTest {
     connectionEvents.onRequestBlocked(nowMs);
     connectionEvents.onAllCompleted();
     return early > before;
+  }
+
+  @Test
+  void heldConnectionResumesOnlyWhenReleased() {
+    var resumes = new AtomicInteger();
+    var events = new ConnectionEvents(_ -> 0, () -> {}, resumes::incrementAndGet, _ -> {});
+
+    Runnable release = events.holdLaterRequests();
+    events.setBacklogged(false);
+    assertThat(events.isBacklogged()).isTrue();
+
+    release.run();
+    assertThat(events.isBacklogged()).isFalse();
+    assertThat(resumes).hasValue(1);
   }
 
   @Test

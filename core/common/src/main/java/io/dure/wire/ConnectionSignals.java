@@ -57,6 +57,11 @@ public interface ConnectionSignals {
    */
   default void setBacklogged(boolean backlogged) {}
 
+  /** Starts no further request of the connection until the returned action has run. */
+  default Runnable holdLaterRequests() {
+    return () -> {};
+  }
+
   /**
    * Records that the client writes batches without a producer ID, so that a broker that stops must
    * let it leave first.

@@ -87,6 +87,34 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
   public void handle(
       ProduceRequestData request, RequestContext context, Reply<ProduceResponseData> reply) {
     context.allowance().countProduce();
+    if (request.acks() != 0 || knowsAllPartitions(request, context.version())) {
+      produce(request, context, reply);
+      return;
+    }
+    // Another broker may have told the client of a new partition, and a rejection would lose the
+    // records of this request and of those behind it.
+    Runnable release = context.signals().holdLaterRequests();
+    cluster.awaitLatestMetadata(
+        context.loop(),
+        _ -> {
+          produce(request, context, reply);
+          release.run();
+        });
+  }
+
+  private boolean knowsAllPartitions(ProduceRequestData request, short version) {
+    ClusterImage image = cluster.image();
+    for (TopicProduceData data : request.topicData()) {
+      int count = topic(image, data, version).map(it -> it.partitions().size()).orElse(0);
+      if (data.partitionData().stream().anyMatch(it -> it.index() >= count)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void produce(
+      ProduceRequestData request, RequestContext context, Reply<ProduceResponseData> reply) {
     ClusterImage image = cluster.image();
     var round = new PendingProduce(request, context, cluster, image, reply);
     boolean mayUseId = mayUseTransactionalId(request, context.access());
