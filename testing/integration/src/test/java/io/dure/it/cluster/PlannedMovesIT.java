@@ -1,0 +1,254 @@
+package io.dure.it.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.dure.it.fixture.ClusterFork;
+import io.dure.it.fixture.DureProcess;
+import io.dure.it.fixture.RawConnection;
+import io.dure.it.fixture.SecureFork;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests that planned leader moves are invisible in the records of producers without idempotence.
+ */
+class PlannedMovesIT {
+  private static final int PARTITIONS = 8;
+
+  /** Four times what a connection may have in flight, and few enough for its receive buffer. */
+  private static final int BACKLOG_REQUESTS = 400;
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
+
+  @Test
+  void joinDrainAndRestartNeitherLoseRepeatNorReorderRecords() throws Exception {
+    try (ClusterFork cluster = ClusterFork.start(3, directory);
+        Admin admin = cluster.admin();
+        var unacknowledged = new Writer(cluster, "acks0", Map.of("acks", "0"));
+        // A retry can overtake another, whatever the broker does.
+        var acknowledged =
+            new Writer(
+                cluster,
+                "acks1",
+                Map.of("acks", "1", "max.in.flight.requests.per.connection", 1))) {
+      List<Writer> writers = List.of(unacknowledged, acknowledged);
+      writers.forEach(Writer::awaitMore);
+
+      cluster.join(directory);
+      awaitPartitions(admin, all -> all.stream().anyMatch(it -> isLedBy(it, 4)));
+      writers.forEach(Writer::awaitMore);
+
+      SecureFork.assertSuccess(DureProcess.run(cluster.bootstrap(), "", "broker", "drain", "1"));
+      awaitPartitions(admin, all -> all.stream().noneMatch(it -> isLedBy(it, 1)));
+      writers.forEach(Writer::awaitMore);
+
+      // The producers still write to broker 1, which forwards. Broker 2 leads partitions itself.
+      for (int node : List.of(1, 2)) {
+        assertThat(cluster.broker(node).stop()).isZero();
+        cluster.broker(node).restart();
+        cluster.broker(node).awaitReady();
+        awaitPartitions(admin, all -> all.stream().allMatch(it -> it.isr().size() >= 3));
+        writers.forEach(Writer::awaitMore);
+      }
+
+      for (Writer writer : writers) {
+        writer.assertEachRecordIsStoredOnceInOrder();
+      }
+    }
+  }
+
+  @Test
+  void writeToNewLeaderDoesNotOvertakeRequestsThatFormerLeaderHasNotRead() throws Exception {
+    try (ClusterFork cluster = ClusterFork.start(3, directory);
+        var former = new RawConnection(cluster.port(1));
+        var current = new RawConnection(cluster.port(2));
+        Admin admin = cluster.admin()) {
+      cluster.create("backlog", List.of(1, 2, 3), Map.of());
+      await().atMost(Duration.ofSeconds(60)).until(() -> write(former) >= 0);
+      var replicas = Optional.of(new NewPartitionReassignment(List.of(2, 1, 3)));
+      admin
+          .alterPartitionReassignments(Map.of(new TopicPartition("backlog", 0), replicas))
+          .all()
+          .get();
+      await().atMost(Duration.ofSeconds(60)).until(() -> leaderOfBacklog(admin) == 2);
+      long before = write(former);
+
+      for (int i = 0; i < BACKLOG_REQUESTS; i++) {
+        former.send(ApiKeys.PRODUCE, 9, request(0));
+      }
+
+      assertThat(write(current)).isEqualTo(before + BACKLOG_REQUESTS + 1);
+    }
+  }
+
+  private static int leaderOfBacklog(Admin admin) throws Exception {
+    var topic = admin.describeTopics(List.of("backlog")).allTopicNames().get().get("backlog");
+    return Optional.ofNullable(topic.partitions().getFirst().leader())
+        .map(it -> it.id())
+        .orElse(-1);
+  }
+
+  /** Returns the offset of the record, or -1 if it is rejected. */
+  private static long write(RawConnection broker) throws IOException {
+    ProduceResponseData response = broker.sendAndReceive(ApiKeys.PRODUCE, 9, request(1));
+    return response.responses().iterator().next().partitionResponses().getFirst().baseOffset();
+  }
+
+  private static ProduceRequestData request(int acks) {
+    var batch = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]));
+    var request = new ProduceRequestData().setAcks((short) acks).setTimeoutMs(30_000);
+    request
+        .topicData()
+        .add(
+            new TopicProduceData()
+                .setName("backlog")
+                .setPartitionData(List.of(new PartitionProduceData().setRecords(batch))));
+    return request;
+  }
+
+  private static boolean isLedBy(TopicPartitionInfo partition, int node) {
+    return partition.leader() != null && partition.leader().id() == node;
+  }
+
+  private static void awaitPartitions(Admin admin, Predicate<List<TopicPartitionInfo>> condition) {
+    await()
+        .atMost(Duration.ofSeconds(90))
+        .ignoreExceptions()
+        .until(
+            () ->
+                admin
+                    .describeTopics(List.of("acks0", "acks1"))
+                    .allTopicNames()
+                    .get()
+                    .values()
+                    .stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .toList(),
+            condition);
+  }
+
+  /** Writes the numbers from 0 to the partitions of its own topic in turn. */
+  private static final class Writer implements AutoCloseable {
+    private final String topic;
+    private final String bootstrap;
+    private final KafkaProducer<String, String> producer;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final AtomicInteger sent = new AtomicInteger();
+    private final AtomicInteger completed = new AtomicInteger();
+    private final Queue<Exception> failures = new ConcurrentLinkedQueue<>();
+
+    Writer(ClusterFork cluster, String topic, Map<String, Object> settings) throws Exception {
+      this.topic = topic;
+      this.bootstrap = cluster.bootstrap();
+      try (Admin admin = cluster.admin()) {
+        admin.createTopics(List.of(new NewTopic(topic, PARTITIONS, (short) 3))).all().get();
+      }
+      var all = new HashMap<>(settings);
+      all.putAll(Map.of("bootstrap.servers", bootstrap, "enable.idempotence", false));
+      producer = new KafkaProducer<>(all, new StringSerializer(), new StringSerializer());
+      var _ = timer.scheduleWithFixedDelay(this::send, 0, 4, TimeUnit.MILLISECONDS);
+    }
+
+    private void send() {
+      int number = sent.getAndIncrement();
+      var _ =
+          producer.send(
+              new ProducerRecord<>(topic, number % PARTITIONS, null, Integer.toString(number)),
+              (_, failure) -> {
+                completed.incrementAndGet();
+                Optional.ofNullable(failure).ifPresent(failures::add);
+              });
+    }
+
+    void awaitMore() {
+      int target = sent.get() + 100;
+      await().atMost(Duration.ofSeconds(60)).until(() -> completed.get() >= target);
+    }
+
+    void assertEachRecordIsStoredOnceInOrder() {
+      timer.close();
+      producer.flush();
+      assertThat(failures).as(topic).isEmpty();
+      List<Integer> stored = new ArrayList<>();
+      var text = new StringDeserializer();
+      Map<String, Object> settings =
+          Map.of(
+              "bootstrap.servers",
+              bootstrap,
+              "auto.offset.reset",
+              "earliest",
+              "max.poll.records",
+              100_000);
+      try (var consumer = new KafkaConsumer<>(settings, text, text)) {
+        consumer.assign(
+            IntStream.range(0, PARTITIONS).mapToObj(it -> new TopicPartition(topic, it)).toList());
+        List<Integer> last = IntStream.range(sent.get() - PARTITIONS, sent.get()).boxed().toList();
+        await()
+            .pollInSameThread()
+            .atMost(Duration.ofSeconds(60))
+            .until(() -> {
+              consumer
+                  .poll(Duration.ofMillis(100))
+                  .forEach(it -> stored.add(Integer.valueOf(it.value())));
+              return stored.containsAll(last);
+            });
+      }
+      Set<Integer> distinct = Set.copyOf(stored);
+      assertThat(IntStream.range(0, sent.get()).filter(it -> !distinct.contains(it)))
+          .as("lost in %s", topic)
+          .isEmpty();
+      Map<Integer, Integer> latest = new HashMap<>();
+      assertThat(
+              stored.stream()
+                  .filter(
+                      it -> it <= Objects.requireNonNullElse(latest.put(it % PARTITIONS, it), -1)))
+          .as("repeated or out of order in %s", topic)
+          .isEmpty();
+    }
+
+    @Override
+    public void close() {
+      timer.shutdownNow();
+      producer.close(Duration.ZERO);
+    }
+  }
+}
