@@ -59,7 +59,7 @@ final class WarmUpCommand implements Callable<Integer> {
               && run("group", "list")
               && run("doctor")
               && run("config", "list")
-              && run("produce", TOPIC, "--input", "values", "-m", "{}", "-o", "json");
+              && run("topic", "list", "-o", "json");
       return read >= RECORDS && readAgain >= RECORDS && succeeded ? 0 : 1;
     }
   }

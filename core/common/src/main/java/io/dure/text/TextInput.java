@@ -27,6 +27,7 @@ public final class TextInput {
   public static final String NOT_UTF_8 =
       "the text is not UTF-8; save it as UTF-8, or convert it with iconv -f ENCODING -t UTF-8";
 
+  private static final int MAX_MARK_BYTES = 3;
   private static final int MAX_FILE_BYTES = 16 << 20;
 
   private TextInput() {}
@@ -38,7 +39,7 @@ public final class TextInput {
    */
   public static InputStreamReader open(InputStream input, Charset unmarked) throws IOException {
     var bytes = new BufferedInputStream(input);
-    bytes.mark(ByteOrderMark.UTF_8.length());
+    bytes.mark(MAX_MARK_BYTES);
     // The library waits for three bytes, which a typed line of ASCII may not have.
     boolean isAscii = bytes.read() < 0x80;
     bytes.reset();
