@@ -69,7 +69,7 @@ record SegmentRules(Run run, Ledger ledger) {
       long writtenMs = pause.latestWriteMs(run, replica, ledger.at(segment.end() - 1));
       long firstMs = segment.firstTimestampMs();
       boolean exceedsMaxLag =
-          firstMs >= 0 && pause.untilMs() - firstMs > view.get(TopicKeys.MAX_COMPACTION_LAG_MS);
+          firstMs > 0 && pause.untilMs() - firstMs > view.get(TopicKeys.MAX_COMPACTION_LAG_MS);
       if (replica.isActive(segment)) {
         if (exceedsMaxLag || pause.untilMs() - Math.max(firstMs, writtenMs) > view.rollMs()) {
           return Optional.of(
