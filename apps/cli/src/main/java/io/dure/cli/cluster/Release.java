@@ -6,28 +6,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The releases that have added a level of {@code dure.version}, in ascending order. */
+/**
+ * The previous release and this one, with their levels of {@code dure.version}. A test compares
+ * what this release enables with {@code docs/operate/upgrade.md}.
+ */
 @SuppressWarnings("ImmutableEnumChecker") // the list is unmodifiable
 enum Release {
-  V0_2(
-      1,
-      "0.2.0",
-      "backups, restores and tiered storage",
-      "restoring deleted topics, and deletion protection",
-      "queues with dead letters, and streams groups",
-      "changing leader.racks and the connection limits at runtime"),
-  V0_3(
-      2,
-      "0.3.0",
-      "restores of selected topics, which are writable before their history is copied",
-      "accepting gaps in a backup, purging it, and merging its small objects",
-      "queues that keep their state in restores and mirrors",
-      "tiered storage for a mirror's copies"),
-  V0_4(3, "0.4.0", "restore points of the other topics while a partition has no leader"),
+  V0_4(3, "0.4.0", "all features of release 0.4.0, as the manual of that release lists them"),
   V0_5(
       4,
       "0.5.0",
-      "a third replica for topics that have two and no min.insync.replicas of their own");
+      "a third replica for existing topics that have two, unless they set min.insync.replicas or are assigned manually",
+      "the rule that one of two replicas continues alone only if its topic sets min.insync.replicas=1, also for existing topics",
+      "retention that counts a restored record as no older than its restore",
+      "retention that does not count the time during which a topic was deleted",
+      "committed offsets that are stored under their topic's current name, and hidden from lag monitors while it is deleted",
+      "clean shutdowns that remain clean after a change of the files' owner or mode");
 
   private static final Pattern VERSION = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})\\.");
 
@@ -64,7 +58,7 @@ enum Release {
   }
 
   static String versionOf(int level) {
-    return level == 0 ? "0.1" : values()[level - 1].version;
+    return (level < V0_5.level ? V0_4 : V0_5).version;
   }
 
   /** Returns what the levels after {@code from} enable, up to {@code to} (inclusive). */

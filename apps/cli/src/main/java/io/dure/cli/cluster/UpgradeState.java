@@ -101,7 +101,7 @@ record UpgradeState(Map<String, Integer> features, List<Node> nodes) {
     return nodes.stream()
         .flatMap(it -> it.version().stream())
         .map(Release::levelOf)
-        .reduce(level(), Math::max);
+        .reduce(Math.max(level(), Feature.LOWEST_DURE_VERSION), Math::max);
   }
 
   List<String> enables() {

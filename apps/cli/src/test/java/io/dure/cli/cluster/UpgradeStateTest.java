@@ -6,10 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dure.cli.cluster.UpgradeState.Stage;
 import io.dure.config.Feature;
 import io.dure.text.Version;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,15 +33,10 @@ class UpgradeStateTest {
 
   @ParameterizedTest
   @CsvSource({
-    "1, 0.2.0 0.2.0, FINALIZED, 1, all features of release 0.2.0",
-    "0, 0.2.0 0.2.0, READY, 1, All brokers run 0.2.0",
-    "1, 0.3.0 0.2.0 0.2.0, ROLLING, 2, 'Upgrade brokers 2, 3'",
-    "0, 0.1 0.2.0 -, ROLLING, 1, Upgrade broker 1",
-    "1, 0.3.0 0.3.1 -, UNKNOWN, 2, release of broker 3 is unknown",
-    "1, 0.2.0 -, UNKNOWN, 1, release of broker 2 is unknown",
-    "1, 0.3.0 0.3.0, READY, 2, upgrade finalize",
-    "2, 0.3.0 0.3.0, FINALIZED, 2, all features of release 0.3.0",
-    "2, 0.3.0 -, UNKNOWN, 2, release of broker 2 is unknown",
+    "3, 0.4.0 0.4.1, FINALIZED, 3, all features of release 0.4.0",
+    "3, 0.5.0 0.4.0 0.4.0, ROLLING, 4, 'Upgrade brokers 2, 3'",
+    "3, 0.5.0 0.5.1 -, UNKNOWN, 4, release of broker 3 is unknown",
+    "3, 0.5.0 0.5.0, READY, 4, All brokers run 0.5.0",
     "1, 0.4.0 0.3.0, ROLLING, 3, Upgrade broker 2",
     "1, 0.4.0 0.4.0, READY, 3, upgrade finalize",
     "3, 0.4.0 -, UNKNOWN, 3, release of broker 2 is unknown",
@@ -54,11 +53,13 @@ class UpgradeStateTest {
   }
 
   @Test
-  void skippedLevelIsEnabledToo() {
-    assertThat(state(0, "0.3.0").enables())
-        .containsAll(state(0, "0.2.0").enables())
-        .containsAll(state(1, "0.3.0").enables());
-    assertThat(state(1, "0.3.0").enables()).isNotEmpty().noneMatch(it -> it.contains("streams"));
+  void manualListsWhatFinalizingEnables() throws IOException {
+    String list =
+        state(3, Version.TEXT).enables().stream()
+            .map(it -> "* " + it + "\n")
+            .collect(Collectors.joining("", "which enables:\n\n", "\n"));
+
+    assertThat(Files.readString(Path.of("../../docs/operate/upgrade.md"))).contains(list);
   }
 
   @Test
