@@ -13,8 +13,6 @@ addWords({
     restorableuntil: 'Restorable until',
     deletedactions: 'Actions',
     nodeletedtopics: 'There are no deleted topics to restore.',
-    restoredisabled:
-      'This cluster erases topics when they are deleted. To retain them, raise the feature dure.restore.version to 1.',
     deletedhint: 'A deleted topic is erased earlier if a broker runs low on disk space or memory.',
     deletedshown: 'Showing the newest {n} of {all}. Use the filter to find the others.',
     restoretopic: 'Restore',
@@ -36,8 +34,6 @@ addWords({
     restorableuntil: '복원 기한',
     deletedactions: '작업',
     nodeletedtopics: '복원할 수 있는 삭제된 토픽이 없습니다.',
-    restoredisabled:
-      '이 클러스터는 토픽을 삭제하는 즉시 영구 삭제합니다. 보관하려면 dure.restore.version 기능을 1로 올리세요.',
     deletedhint: '브로커의 디스크 공간이나 메모리가 부족하면 삭제된 토픽은 기한 전에 영구 삭제됩니다.',
     deletedshown: '전체 {all}개 중 최근 {n}개를 표시합니다. 나머지는 필터로 찾으세요.',
     restoretopic: '복원',
@@ -119,7 +115,7 @@ export function openDeleted(main) {
           : h(
               'p',
               {class: 'empty'},
-              t(!page.enabled ? 'restoredisabled' : filter ? 'notopicmatch' : 'nodeletedtopics'),
+              t(filter ? 'notopicmatch' : 'nodeletedtopics'),
             ),
       );
       stale = false;

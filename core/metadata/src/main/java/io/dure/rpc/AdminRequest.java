@@ -367,7 +367,7 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
     public static final int MAX_TOPICS = 10_000;
 
     /**
-     * @param disabled the reason and the remedy if the cluster does not retain deleted topics
+     * @param disabled always empty; it remains because release 0.4.0 expects the field
      */
     public record Response(List<Topic> topics, Optional<String> disabled) {}
 

@@ -154,7 +154,7 @@ public sealed interface BackupAdminRequest<R> extends AdminRequest<R> {
     /**
      * @param notices what these gaps cost beyond their own records
      * @param partitions the number of partitions in the whole search
-     * @param rejection why the cluster cannot accept gaps yet
+     * @param rejection always empty; it remains because release 0.4.0 expects the field
      */
     public record Response(
         List<RestoreGap.Found> gaps,

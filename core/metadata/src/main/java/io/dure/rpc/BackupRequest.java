@@ -122,8 +122,7 @@ public sealed interface BackupRequest<R> extends TypedRequest<R> {
   /**
    * Requests that a group's coordinator store offsets, or a share group's start offsets.
    *
-   * @param states stored in place of the start offsets of their partitions; empty below {@code
-   *     dure.version} 2
+   * @param states stored in place of the start offsets of their partitions
    */
   @Id(91)
   record RestoreGroup(

@@ -75,8 +75,7 @@ public sealed interface MirrorRequest<R> extends TypedRequest<R> {
    * Requests the same for the start offsets of a share group. A negative offset leaves the start to
    * {@code share.auto.offset.reset}.
    *
-   * @param states stored in place of the start offsets of their partitions; empty below {@code
-   *     dure.version} 2
+   * @param states stored in place of the start offsets of their partitions
    */
   @Id(60)
   record CopyStartOffsets(

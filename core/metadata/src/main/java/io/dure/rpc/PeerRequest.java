@@ -169,7 +169,7 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
 
   /**
    * Requests the end offset (exclusive) of the committed metadata from the controller, which first
-   * confirms that it has not been replaced. Requires {@code dure.version} 3.
+   * confirms that it has not been replaced.
    */
   @Id(74)
   record CommittedMetadataEnd() implements PeerRequest<CommittedMetadataEnd.Response> {
@@ -178,7 +178,7 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
 
   /**
    * Requests the epoch of the metadata log that a voter has adopted. There is no response if it may
-   * have lost its epoch. Requires {@code dure.version} 3.
+   * have lost its epoch.
    */
   @Id(75)
   record QuorumEpoch() implements PeerRequest<QuorumEpoch.Response> {

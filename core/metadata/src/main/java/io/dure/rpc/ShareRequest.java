@@ -116,7 +116,7 @@ public sealed interface ShareRequest<R> extends TypedRequest<R> {
    * @param summary empty if the start offset has not been chosen
    * @param pages in ascending order
    * @param topics the IDs of the topics that have had the state, the most recent first. If empty,
-   *     only the start offset is transferred, which is all that {@code dure.version} 1 can store
+   *     only the start offset is transferred
    */
   record DeliveryState(
       Optional<ShareSummary> summary, List<SharePage> pages, List<TopicId> topics) {
@@ -157,8 +157,7 @@ public sealed interface ShareRequest<R> extends TypedRequest<R> {
 
   /**
    * Requests the committed state of a group's partitions from its coordinator, for a mirror in
-   * another cluster. States that exceed {@link DeliveryState#MAX_BYTES} together are cut. Requires
-   * {@code dure.version} 2.
+   * another cluster. States that exceed {@link DeliveryState#MAX_BYTES} together are cut.
    */
   @Id(48)
   record ExportState(String groupId) implements ShareRequest<ExportState.Response> {

@@ -48,7 +48,6 @@ final class RestoreGaps {
               .thenComparingLong(RestoreGap::from)
               .thenComparingLong(RestoreGap::end));
   private final Set<String> notices = new LinkedHashSet<>();
-  private Optional<String> rejection = Optional.empty();
 
   RestoreGaps(BackupClient client) {
     this.client = client;
@@ -68,7 +67,6 @@ final class RestoreGaps {
         var step = client.await(progress, () -> Optional.of(client.send(request)));
         step.gaps().forEach(it -> causes.put(it.gap(), it.cause()));
         notices.addAll(step.notices());
-        rejection = step.rejection();
         if (step.isComplete()) {
           return;
         }
@@ -120,16 +118,11 @@ final class RestoreGaps {
           "the point has more than %d gaps; check the location, or restore fewer topics at a time"
               .formatted(RestoreGap.MAX_ACCEPTED));
     }
-    String problem = "the point has " + Plural.count(causes.size(), "gap");
-    Optional<String> obstacle =
-        rejection
-            .map(it -> problem + ", which cannot be accepted yet. " + it)
-            .or(() ->
-                Optional.of(
-                        problem
-                            + "; put the objects back, or add --accept-gaps to restore all other records")
-                    .filter(_ -> !areAccepted));
-    return obstacle.filter(_ -> !causes.isEmpty());
+    return causes.isEmpty() || areAccepted
+        ? Optional.empty()
+        : Optional.of(
+            "the point has %s; put the objects back, or add --accept-gaps to restore all other records"
+                .formatted(Plural.count(causes.size(), "gap")));
   }
 
   /** Lets a running restore omit the gaps. */

@@ -27,14 +27,8 @@ final class DeletedTopics {
             .toList();
     if (found.isEmpty()) {
       throw new CommandException(
-          "no such deleted topic: %s%s; %s"
-              .formatted(
-                  name,
-                  id.map(it -> " with ID " + it).orElse(""),
-                  response
-                      .disabled()
-                      .map(reason -> "deleted topics are erased immediately. " + reason)
-                      .orElse(DURE + " topic deleted shows the topics that can be restored")));
+          "no such deleted topic: %s%s; %s topic deleted shows the topics that can be restored"
+              .formatted(name, id.map(it -> " with ID " + it).orElse(""), DURE));
     }
     return found;
   }

@@ -33,7 +33,7 @@ final class TopicDeletedCommand implements Callable<Integer> {
           .format()
           .print(
               object("topics", topics.stream().map(TopicDeletedCommand::json).toList()),
-              response.disabled().orElse("There are no deleted topics to restore."));
+              "There are no deleted topics to restore.");
     } else {
       TerminalOutput.standard()
           .table(

@@ -24,9 +24,9 @@ record DeletedTopicApi(ClusterReader reader, UserPermissions permissions, boolea
     String filter = query.value("filter").orElse("");
     List<ListDeletedTopics.Topic> topics =
         all.topics().stream().filter(topic -> topic.name().contains(filter)).toList();
-    record Result(boolean enabled, int total, List<Row> topics) {}
+    record Result(int total, List<Row> topics) {}
     List<Row> rows = topics.stream().limit(MAX_LISTED).map(this::row).toList();
-    return Response.of(new Result(all.disabled().isEmpty(), topics.size(), rows));
+    return Response.of(new Result(topics.size(), rows));
   }
 
   private record Row(

@@ -18,7 +18,6 @@ import io.dure.controller.state.TopicNames;
 import io.dure.controller.state.Work;
 import io.dure.memory.MemoryBudget.Growth;
 import io.dure.metadata.ConfigResource;
-import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
@@ -363,10 +362,7 @@ public final class ConfigChanges {
     return String.join(",", items);
   }
 
-  /**
-   * Returns the changed settings. Includes an unchanged setting whose feature level was lowered, so
-   * that the level is raised again.
-   */
+  /** Returns the changed settings. */
   private Map<String, Optional<String>> differences(
       Map<String, String> before, Map<String, String> after) {
     Map<String, Optional<String>> differences = new TreeMap<>();
@@ -374,8 +370,7 @@ public final class ConfigChanges {
     keys.addAll(after.keySet());
     for (String key : keys) {
       Optional<String> now = Optional.ofNullable(after.get(key));
-      if (!now.equals(Optional.ofNullable(before.get(key)))
-          || !FeatureLevel.ofSetting(key, now).isReached(context.image())) {
+      if (!now.equals(Optional.ofNullable(before.get(key)))) {
         differences.put(key, now);
       }
     }

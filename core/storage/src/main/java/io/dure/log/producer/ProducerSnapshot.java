@@ -28,7 +28,7 @@ final class ProducerSnapshot {
   private ProducerSnapshot() {}
 
   /**
-   * @param writeTimes the wall clock time of each producer's last write, or none to omit them
+   * @param writeTimes the wall clock time of each producer's last write
    */
   static byte[] encode(
       Map<Long, Producer> producers, OpenTransactions open, List<OptionalLong> writeTimes) {
