@@ -14,6 +14,7 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.request.ResourcePermission;
 import io.dure.console.records.LocalRecordReader;
+import io.dure.rpc.DeadRecords;
 import io.dure.rpc.PeerRequest;
 import io.dure.rpc.ShareRequest;
 import io.dure.security.AclOperation;
@@ -260,6 +261,16 @@ class ConsoleRoutesTest {
               (_, respond) ->
                   respond.accept(
                       Optional.of(new PeerRequest.Outcome((short) 0, Optional.empty()))));
+      cluster
+          .handlersOf(cluster.self())
+          .register(
+              ShareRequest.FindDead.class,
+              (request, respond) -> {
+                var records = DeadRecords.all(request.offsets(), DeadRecords.State.UNKNOWN);
+                respond.accept(
+                    Optional.of(
+                        new ShareRequest.FindDead.Response((short) 0, Optional.empty(), records)));
+              });
       var record =
           new LocalRecordReader.Entry(
               0, 5, Optional.empty(), Optional.empty(), List.of(), LocalRecordReader.Visible.YES);
