@@ -1,7 +1,5 @@
 package io.dure.net;
 
-import static org.awaitility.Awaitility.await;
-
 import io.dure.base.Clock;
 import java.util.List;
 import java.util.concurrent.Executor;
