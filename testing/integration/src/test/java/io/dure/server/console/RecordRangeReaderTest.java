@@ -129,7 +129,7 @@ class RecordRangeReaderTest {
   private void end(long producer, boolean commit) {
     Pending<AppendOutcome> response = new Pending<>();
     var marker = new TxnMarker(producer, (short) 0, 0, commit, (short) 1);
-    partitions().appendMarker(partition, marker, deadline(), Runnable::run, response);
+    partitions().appendMarker(partition, marker, -1, deadline(), Runnable::run, response);
     awaitCommitted(response);
   }
 

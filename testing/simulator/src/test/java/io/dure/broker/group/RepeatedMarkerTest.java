@@ -88,6 +88,7 @@ class RepeatedMarkerTest {
         .appendMarker(
             cluster.offsets(cluster.indexOf(GROUP)),
             new TxnMarker(PRODUCER, epoch, 1, true, TRANSACTION_VERSION),
+            -1,
             cluster.nowMs() + 2_000,
             node.loop(),
             _ -> {});

@@ -344,6 +344,7 @@ public final class TxnOffsetsSimulation {
             .appendMarker(
                 cluster.offsets(index),
                 marker,
+                -1,
                 cluster.nowMs() + 2_000,
                 sim.loop(),
                 outcome -> {

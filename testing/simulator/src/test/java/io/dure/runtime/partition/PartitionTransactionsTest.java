@@ -96,6 +96,7 @@ class PartitionTransactionsTest {
         .appendMarker(
             partition,
             new TxnMarker(PRODUCER, (short) 0, coordinatorEpoch, commit, (short) 1),
+            -1,
             deadline(),
             Runnable::run,
             response);
@@ -341,6 +342,7 @@ class PartitionTransactionsTest {
         .appendMarker(
             partition,
             new TxnMarker(PRODUCER, (short) 0, 1, true, (short) 1),
+            -1,
             deadline(),
             Runnable::run,
             outcome -> {

@@ -88,7 +88,8 @@ final class RecordProducer {
 
   private void endTransaction(Partitions leader, long producer) {
     var marker = new TxnMarker(producer, (short) 0, 0, producer % 2 == 0, (short) 0);
-    leader.appendMarker(partition, marker, scheduler.nowMs() + TIMEOUT_MS, Runnable::run, _ -> {});
+    leader.appendMarker(
+        partition, marker, -1, scheduler.nowMs() + TIMEOUT_MS, Runnable::run, _ -> {});
   }
 
   private Optional<byte[]> key() {

@@ -226,7 +226,7 @@ final class Brokers {
 
   AppendOutcome appendMarker(NodeId broker, PartitionId partition, TxnMarker marker) {
     return call(done ->
-        partitions(broker).appendMarker(partition, marker, deadlineMs(), Runnable::run, done));
+        partitions(broker).appendMarker(partition, marker, -1, deadlineMs(), Runnable::run, done));
   }
 
   private long deadlineMs() {

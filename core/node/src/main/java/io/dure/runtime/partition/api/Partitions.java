@@ -122,16 +122,6 @@ public interface Partitions {
       Executor caller,
       Consumer<AppendOutcome> done);
 
-  /** Appends a marker in this node's current leader epoch. */
-  default void appendMarker(
-      PartitionId partition,
-      TxnMarker marker,
-      long deadlineMs,
-      Executor caller,
-      Consumer<AppendOutcome> done) {
-    appendMarker(partition, marker, -1, deadlineMs, caller, done);
-  }
-
   /** Describes the producers known to the local replica, whether it is the leader or a follower. */
   void describeProducers(PartitionId partition, Executor caller, Consumer<ProducersOutcome> done);
 
