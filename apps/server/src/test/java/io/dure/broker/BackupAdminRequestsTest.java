@@ -80,9 +80,7 @@ class BackupAdminRequestsTest {
 
   private static RestoreBackup restore(PointRef point, String topic, String newName) {
     return new RestoreBackup(
-        point,
-        new RestoreOptions(Optional.of(topic), Optional.of(newName), Map.of(), false),
-        false);
+        point, RestoreOptions.of(List.of(topic)).as(newName).withoutGroups(), false);
   }
 
   private List<ClusterBackup> list(String url) {

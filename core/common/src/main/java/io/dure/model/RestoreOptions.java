@@ -38,15 +38,6 @@ public record RestoreOptions(
     withMetadata &= !topics.isEmpty();
   }
 
-  /** Creates the options of release 0.2.0, in which a single topic has no groups. */
-  public RestoreOptions(
-      Optional<String> topic,
-      Optional<String> newName,
-      Map<String, String> settings,
-      boolean withoutUsers) {
-    this(topic, newName, settings, withoutUsers, List.of(), List.of(), Optional.empty(), false);
-  }
-
   /** Selects these topics, or all if there are none, with the positions of their groups. */
   public static RestoreOptions of(List<String> topics) {
     Optional<String> none = Optional.empty();

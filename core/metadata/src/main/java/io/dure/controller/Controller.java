@@ -197,7 +197,7 @@ public final class Controller {
     State.Active active = State.Active.over(context);
     state = active;
     context.append(bootstrapRecords(context.image(), loading.activated));
-    context.append(Migration.records(context.image()));
+    context.because("migration", () -> context.append(Migration.records(context.image())));
     active.partitionElections.takeOver();
     for (ControllerEvent event : loading.held) {
       step(active, event);

@@ -32,9 +32,6 @@ public final class DureAdmin {
   private static final int METADATA_TIMEOUT_MS = 3_000;
   private static final int RETRY_BACKOFF_MS = 200;
 
-  /** The level of {@code dure.version} that the previous release supports. */
-  private static final int MIN_LEVEL = 3;
-
   private final Map<String, Object> client;
   private final ClientSockets sockets;
   private final int timeoutMs;
@@ -112,7 +109,7 @@ public final class DureAdmin {
               .flatMap(it -> it)
               .distinct()
               .toList();
-      if (exchange.maxLevel(Feature.DURE_VERSION.featureName()) < MIN_LEVEL) {
+      if (exchange.maxLevel(Feature.DURE_VERSION.featureName()) < Feature.LOWEST_DURE_VERSION) {
         throw new UnsupportedVersionException(
             "This command requires Dure 0.4.0 or later. The broker at %s runs Apache Kafka or an earlier release."
                 .formatted(address));

@@ -68,11 +68,9 @@ public final class JoinTokenChanges {
     }
     int remaining = image.joinTokens().size() - records.size();
     boolean isFull = isNew && remaining >= MAX_TOKENS + (token.revoked() ? RESERVE : 0);
-    boolean needsRecord = token.isLimited() || token.revoked();
-    if (!needsRecord && isFull) {
+    if (isFull && !token.isLimited() && !token.revoked()) {
       return new CommandResult.SecurityChanged();
-    }
-    if (isFull) {
+    } else if (isFull) {
       return rejected(
           "cannot be recorded, because the cluster already has %d tokens; they are removed a day after they expire"
               .formatted(remaining));

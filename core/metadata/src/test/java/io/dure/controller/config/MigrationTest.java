@@ -56,6 +56,7 @@ class MigrationTest {
     cluster.takeOver(3);
 
     assertThat(cluster.batchSizes).hasSize(batches + 1);
+    assertThat(cluster.audited).contains("migration: set feature dure.mirror.version to level 1");
     assertThat(cluster.image.level(Feature.DURE_VERSION)).isEqualTo(3);
     assertThat(RETIRED).allMatch(it -> cluster.image.level(it) == it.max());
     assertThat(cluster.image.level(Feature.SHARE_VERSION)).isEqualTo(level == 0 ? 2 : 0);

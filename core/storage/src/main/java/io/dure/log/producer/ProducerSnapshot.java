@@ -27,9 +27,7 @@ final class ProducerSnapshot {
 
   private ProducerSnapshot() {}
 
-  /**
-   * @param writeTimes the wall clock time of each producer's last write
-   */
+  /** Encodes a table, with the wall clock time of each producer's last write. */
   static byte[] encode(
       Map<Long, Producer> producers, OpenTransactions open, List<OptionalLong> writeTimes) {
     int older = producers.values().stream().mapToInt(ProducerSnapshot::older).sum();

@@ -82,11 +82,6 @@ public record RecoveryPoint(
     return segments.subList(0, segments.size() - 1);
   }
 
-  /** Returns whether this recovery point has the format of {@code dure.version} 3. */
-  public boolean hasClosedTimestamps() {
-    return closed().stream().anyMatch(it -> it.largest().isPresent());
-  }
-
   public long end() {
     return history.end();
   }
@@ -250,7 +245,7 @@ public record RecoveryPoint(
         .forEach(e -> text.append(' ').append(e.epoch()).append('@').append(e.start()));
     text.append("\nsegments:");
     segments.forEach(s -> append(text, s));
-    if (hasClosedTimestamps()) {
+    if (closed().stream().anyMatch(it -> it.largest().isPresent())) {
       text.append("\nclosed-timestamps:");
       closed()
           .forEach(

@@ -60,7 +60,15 @@ class RestorePlanTest {
   }
 
   private static RestoreOptions only(String topic, Map<String, String> settings) {
-    return new RestoreOptions(Optional.of(topic), Optional.of("copy"), settings, false);
+    return new RestoreOptions(
+        Optional.of(topic),
+        Optional.of("copy"),
+        settings,
+        false,
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        false);
   }
 
   private RestorePlan plan(RestoreOptions options, RestorePoint.Topic... topics) {
@@ -150,7 +158,7 @@ class RestorePlanTest {
     users = Optional.of(ByteBuffer.allocate(50));
     assertThatThrownBy(() -> plan(RestoreOptions.CLUSTER)).hasMessageContaining("backup.secret");
 
-    RestorePlan plan = plan(new RestoreOptions(Optional.empty(), Optional.empty(), Map.of(), true));
+    RestorePlan plan = plan(RestoreOptions.CLUSTER.omittingUsers());
 
     assertThat(plan.metadata()).hasSize(1);
     assertThat(plan.notices()).containsExactly("The users are omitted on request.");

@@ -247,7 +247,7 @@ class BackupIT {
 
   @Test
   @Tag("soak")
-  void clusterThatIsNotFinalizedBeginsItsBackupAfterTheUpgrade() throws Exception {
+  void migratedClusterBeginsItsBackup() throws Exception {
     ReleasedDataIT.extract("e10bb8d3", directory.root());
     int port = FreePorts.next();
     List<String> options = new ArrayList<>(ReleasedDataIT.withoutExpiration());
@@ -255,10 +255,6 @@ class BackupIT {
     BrokerFork broker = BrokerFork.start("data", port, directory.root(), options);
     try (var client = new BackupClient("127.0.0.1:" + port, Map.of())) {
       broker.awaitReady();
-      assertThat(client.failPoint().text()).contains("upgrade finalize");
-      assertThat(BackupDirectory.files(directory.store())).isEmpty();
-
-      ReleasedDataIT.upgrade("127.0.0.1:" + port, "dure.version", 2);
       assertThat(client.verify(client.takePoint())).isEmpty();
     } finally {
       broker.kill();

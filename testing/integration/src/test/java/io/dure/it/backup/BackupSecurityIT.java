@@ -24,7 +24,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.zip.InflaterInputStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
@@ -122,7 +121,7 @@ class BackupSecurityIT {
           .hasMessageContaining("--without-users");
       assertThat(client.call(new BackupAdminRequest.DescribeRestorePoint(point)).notices())
           .anyMatch(it -> it.contains("cannot decrypt"));
-      var withoutUsers = new RestoreOptions(Optional.empty(), Optional.empty(), Map.of(), true);
+      var withoutUsers = RestoreOptions.CLUSTER.omittingUsers();
       assertThat(client.restore(point, withoutUsers)).anyMatch(it -> it.contains("users"));
       assertThat(client.admin().describeUserScramCredentials().all().get())
           .containsOnlyKeys("admin");

@@ -206,7 +206,7 @@ class StartupFailureIT {
   @Test
   void startupFailsWithDuplicateBrokerId() throws Exception {
     int second = cluster.join(home);
-    // A new broker converts replica-states, so a temporary file may vanish during the copy.
+    // A new broker rewrites meta.properties, so a temporary file may vanish during the copy.
     Path twin =
         Awaitility.await()
             .ignoreExceptionsMatching(

@@ -11,10 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -176,13 +173,6 @@ public class ReleasedDataIT {
     SampleData.check(address);
     if (!release.equals("bcba24b")) {
       NewerSampleData.check(address);
-    }
-  }
-
-  public static void upgrade(String address, String feature, int level) throws Exception {
-    var update = new FeatureUpdate((short) level, FeatureUpdate.UpgradeType.UPGRADE);
-    try (Admin admin = Admin.create(Map.of("bootstrap.servers", address))) {
-      admin.updateFeatures(Map.of(feature, update), new UpdateFeaturesOptions()).all().get();
     }
   }
 

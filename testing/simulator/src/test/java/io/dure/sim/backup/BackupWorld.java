@@ -151,7 +151,7 @@ final class BackupWorld {
 
   private void restoreTopic(StoredPoint point) {
     String name = rng.pick(List.of(Applications.REPARTITION, Applications.CHANGELOG));
-    var options = new RestoreOptions(Optional.of(name), Optional.of("copy"), Map.of(), false);
+    var options = RestoreOptions.of(List.of(name)).as("copy").withoutGroups();
     topicRestore = Optional.of(new RestoreRun(source, point.copy(), options));
     topicRestore.get().start(point::exists);
   }

@@ -30,7 +30,14 @@ class BorrowedHistoryTest extends SweepScenario {
   private static final RestoreOptions AS_COPY = RestoreOptions.of(List.of("t")).as("copy");
   private static final RestoreOptions UNTIERED =
       new RestoreOptions(
-          Optional.of("t"), Optional.of("copy"), Map.of("remote.storage.enable", "false"), false);
+          Optional.of("t"),
+          Optional.of("copy"),
+          Map.of("remote.storage.enable", "false"),
+          false,
+          List.of(),
+          List.of(),
+          Optional.empty(),
+          false);
 
   private void restore(RestoreOptions options) {
     site.restore(site.point(), options);

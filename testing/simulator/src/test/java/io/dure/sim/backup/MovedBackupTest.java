@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class MovedBackupTest extends SweepScenario {
   private static final String OLD_URL = "file:///old";
   private static final RestoreOptions AS_COPY =
-      new RestoreOptions(Optional.of("t"), Optional.of("copy"), Map.of(), false);
+      RestoreOptions.of(List.of("t")).as("copy").withoutGroups();
 
   /** Leaves the spans as a change of {@code backup.url} does. */
   private void moveSpans() {

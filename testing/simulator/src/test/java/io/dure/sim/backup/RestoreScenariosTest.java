@@ -19,7 +19,6 @@ import io.dure.sim.SimClient;
 import io.dure.sim.broker.Client;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Restores whose steps are delayed. */
 class RestoreScenariosTest {
   private static final RestoreOptions AS_COPY =
-      new RestoreOptions(Optional.of("t"), Optional.of("copy"), Map.of(), false);
+      RestoreOptions.of(List.of("t")).as("copy").withoutGroups();
 
   private final ScriptedCluster source = ScriptedCluster.of(1);
 

@@ -95,7 +95,17 @@ class RestoredRetentionTest extends SweepScenario {
         Map.of("retention.bytes", "1", "remote.storage.enable", String.valueOf(isTiered));
     StoredPoint point = site.point();
     ScriptedCluster target = laterCluster();
-    target.restore(point, new RestoreOptions(Optional.empty(), Optional.empty(), settings, false));
+    target.restore(
+        point,
+        new RestoreOptions(
+            Optional.empty(),
+            Optional.empty(),
+            settings,
+            false,
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            false));
     target.awaitRestore();
 
     target.point();
@@ -156,7 +166,17 @@ class RestoredRetentionTest extends SweepScenario {
     StoredPoint point = site.point();
     ScriptedCluster target = laterCluster();
 
-    target.restore(point, new RestoreOptions(Optional.empty(), Optional.empty(), retention, false));
+    target.restore(
+        point,
+        new RestoreOptions(
+            Optional.empty(),
+            Optional.empty(),
+            retention,
+            false,
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            false));
 
     assertKeptForOneRetention(target, "t", 5);
   }

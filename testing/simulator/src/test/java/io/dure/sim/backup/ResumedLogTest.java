@@ -16,7 +16,6 @@ import io.dure.runtime.peer.PeerMessage;
 import io.dure.sim.DiskCopy;
 import io.dure.sim.SimClient;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -88,8 +87,7 @@ class ResumedLogTest extends TierScenario {
       site.cluster.runForMs(ScriptedCluster.RETENTION_MS + 100);
       site.point();
     }
-    site.restore(
-        site.point(), new RestoreOptions(Optional.of("t"), Optional.of("copy"), Map.of(), false));
+    site.restore(site.point(), RestoreOptions.of(List.of("t")).as("copy").withoutGroups());
     site.awaitRestore();
     assertThat(values("copy", 0)).containsExactly("0", "1", "2", "new", "newer");
   }

@@ -134,8 +134,7 @@ class TierLimitsTest extends TierScenario {
             .toList();
     budgets.forEach(it -> it.add(it.limitBytes()));
 
-    site.restore(
-        site.point(), new RestoreOptions(Optional.of("t"), Optional.of("copy"), Map.of(), false));
+    site.restore(site.point(), RestoreOptions.of(List.of("t")).as("copy").withoutGroups());
     site.awaitRestore();
     site.produce("t", "k=4");
     offload(4);
@@ -258,8 +257,7 @@ class TierLimitsTest extends TierScenario {
 
     assertThat(offsetOf(new Locate.Earliest())).isEqualTo(1);
     assertThat(site.image().topic("plain").orElseThrow().isTiered()).isFalse();
-    site.restore(
-        site.point(), new RestoreOptions(Optional.of("t"), Optional.of("copy"), Map.of(), false));
+    site.restore(site.point(), RestoreOptions.of(List.of("t")).as("copy").withoutGroups());
     site.awaitRestore();
     assertThat(values("copy", 1)).containsExactly("1", "2", "3");
   }

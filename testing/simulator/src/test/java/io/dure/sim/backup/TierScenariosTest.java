@@ -225,8 +225,7 @@ class TierScenariosTest extends TierScenario {
 
     assertThat(range().spans()).hasSize(2);
     assertThat(values("t", 0)).containsExactly("0", "1", "2", "3", "4", "5");
-    site.restore(
-        site.point(), new RestoreOptions(Optional.of("t"), Optional.of("copy"), Map.of(), false));
+    site.restore(site.point(), RestoreOptions.of(List.of("t")).as("copy").withoutGroups());
     site.awaitRestore();
     assertThat(values("copy", 0)).isEqualTo(values("t", 0));
   }
