@@ -266,6 +266,7 @@ final class AuthorizationFixture {
             partitions.appended,
             partitions.markers,
             partitions.deletions,
+            partitions.givenUp,
             coordinatorLogs.stream().map(FakeOffsetsLog::endOffset).toList(),
             call(ApiKeys.LIST_GROUPS, 5, new ListGroupsRequestData()),
             call(ApiKeys.LIST_TRANSACTIONS, 2, new ListTransactionsRequestData()),

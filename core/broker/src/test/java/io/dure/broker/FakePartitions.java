@@ -57,6 +57,7 @@ public class FakePartitions implements Partitions {
   final List<PartitionId> reads = new ArrayList<>();
   final List<PartitionId> appended = new ArrayList<>();
   final List<PartitionId> deletions = new ArrayList<>();
+  final List<PartitionId> givenUp = new ArrayList<>();
   final List<Locate> located = new ArrayList<>();
   final List<TxnMarker> markers = new ArrayList<>();
   final List<VerificationGuard> guards = new ArrayList<>();
@@ -362,6 +363,7 @@ public class FakePartitions implements Partitions {
       long end,
       Executor caller,
       Consumer<Optional<String>> done) {
+    givenUp.add(partition);
     caller.execute(() -> done.accept(Optional.empty()));
   }
 
