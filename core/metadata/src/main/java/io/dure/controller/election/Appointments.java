@@ -29,6 +29,11 @@ public final class Appointments {
    */
   private static final long PLANNED_WAIT_MS = 300;
 
+  /**
+   * The wait if a broker that is shutting down would win, and attract clients that it must lose.
+   */
+  private static final long STOPPING_WAIT_MS = 1_500;
+
   private final ControllerContext context;
   private final MissingReplicaWaits waits;
   private final Consumer<PartitionId> close;
@@ -67,8 +72,10 @@ public final class Appointments {
       FenceResponses verified = partitionElection.verifiedResponses(context, partition);
       electionResult =
           ElectionResult.planned(partition, verified, wanted, candidates, context::byLeadership);
+      long waitMs =
+          context.isStopping(electionResult.leader()) ? STOPPING_WAIT_MS : PLANNED_WAIT_MS;
       if (!electionResult.isDesired(wanted, candidates.getFirst())
-          && mayImprove(partitionElection, responses, partition)) {
+          && mayImprove(partitionElection, responses, partition, waitMs)) {
         return false;
       }
     } else {
@@ -76,7 +83,7 @@ public final class Appointments {
       electionResult =
           ElectionResult.unplanned(partition, responses, avoided, context::byLeadership);
       if (avoided.contains(electionResult.leader())
-          && mayImprove(partitionElection, responses, partition)) {
+          && mayImprove(partitionElection, responses, partition, PLANNED_WAIT_MS)) {
         return false;
       }
     }
@@ -227,13 +234,12 @@ public final class Appointments {
   }
 
   private boolean mayImprove(
-      PartitionElection partitionElection, FenceResponses responses, PartitionImage partition) {
+      PartitionElection partitionElection,
+      FenceResponses responses,
+      PartitionImage partition,
+      long waitMs) {
     long live = partition.members().stream().filter(context.image()::isLive).count();
-    return responses.responses().size() < live && isWithinPlannedWait(partitionElection);
-  }
-
-  private boolean isWithinPlannedWait(PartitionElection partitionElection) {
-    return context.nowMs() - partitionElection.waitStartMs()
-        < context.responseTimeoutMs(PLANNED_WAIT_MS);
+    return responses.responses().size() < live
+        && context.nowMs() - partitionElection.waitStartMs() < context.responseTimeoutMs(waitMs);
   }
 }

@@ -7,6 +7,8 @@ import io.dure.sim.Seeds;
 import io.dure.sim.Trace;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BalanceSimulationTest {
   private static final int SOAK_SEEDS = 30;
@@ -23,9 +25,10 @@ class BalanceSimulationTest {
                 .doesNotThrowAnyException());
   }
 
-  @Test
-  void plannedMovesAreInvisibleInTheRecords() {
-    assertThatCode(() -> MoveSimulation.run(0, Trace.DISCARD)).doesNotThrowAnyException();
+  @ParameterizedTest
+  @ValueSource(longs = {0, 168, 328})
+  void plannedMovesAreInvisibleInTheRecords(long seed) {
+    assertThatCode(() -> MoveSimulation.run(seed, Trace.DISCARD)).doesNotThrowAnyException();
   }
 
   @Test

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Passes the batches without a producer ID that reach a former leader to the current one, and
@@ -155,8 +156,8 @@ public final class Forwarder {
             .filter(it -> image.isLive(it) && !it.equals(context.settings().self()));
     if (replicas.acceptsWrites(queue.partition())
         || partition.isEmpty()
-        || metadata.isMinority()
-        || !(leader.isPresent() || hasLiveQuorum(partition.get(), image))
+        || (metadata.isMinority() && !hasQuorum(partition.get(), context.peerLiveness()::reachable))
+        || !(leader.isPresent() || hasQuorum(partition.get(), image::isLive))
         || nowMs() - queue.progressMs() >= MAX_STALL_MS) {
       end(queue);
     } else if (leader.isPresent()) {
@@ -164,8 +165,8 @@ public final class Forwarder {
     }
   }
 
-  private static boolean hasLiveQuorum(PartitionImage partition, ClusterImage image) {
-    return partition.voters().stream().filter(image::isLive).count() >= partition.commitQuorum();
+  private static boolean hasQuorum(PartitionImage partition, Predicate<NodeId> counts) {
+    return partition.voters().stream().filter(counts).count() >= partition.commitQuorum();
   }
 
   /** Stops forwarding, and leaves the waiting batches to the local replica. */

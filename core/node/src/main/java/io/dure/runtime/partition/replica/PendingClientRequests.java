@@ -80,9 +80,9 @@ public final class PendingClientRequests {
     }
   }
 
-  /** Stops queuing writes if the election takes too long, or has no controller. */
-  void endLongLeaderChange(long nowMs, boolean isMinority) {
-    if (leaderChange.hasTimedOut(nowMs) || isMinority) {
+  /** Stops queuing writes if the election takes too long, or this node is cut off from it. */
+  void endLongLeaderChange(long nowMs, boolean isCutOff) {
+    if (leaderChange.hasTimedOut(nowMs) || isCutOff) {
       endLeaderChange();
       leaderChange.runQueued();
     }

@@ -51,7 +51,7 @@ public record ReplicaUpkeep(ReplicaHost host) {
     if (host.isClosed()) {
       return;
     }
-    host.clients().endLongLeaderChange(nowMs, host.services().metadata().isMinority());
+    host.clients().endLongLeaderChange(nowMs, host.partition().isCutOff());
     boolean busy = isBusy(nowMs);
     host.step(new ReplicaEvent.Tick(nowMs));
     if (!busy && host.groupCommitLog().isIdle()) {
