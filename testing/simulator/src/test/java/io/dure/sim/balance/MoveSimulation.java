@@ -170,10 +170,15 @@ public final class MoveSimulation {
   private void restart(NodeId id) {
     awaitSettled();
     Node node = cluster.nodes.node(id);
+    boolean isController = node.metadata().leader().equals(Optional.of(id));
     var isDone = new AtomicBoolean();
     node.handOver(HAND_OVER_MS, () -> isDone.set(true));
     cluster.nodes.runUntil("the handover", 2 * HAND_OVER_MS, isDone::get);
     cluster.nodes.runForMs(PlainProducer.MAX_REFRESH_MS + 100);
+    if (isController) {
+      // The next controller may appoint this broker once more, before it learns of the shutdown.
+      cluster.nodes.runForMs(2 * PlainProducer.MAX_REFRESH_MS);
+    }
     isDone.set(false);
     node.afterForwarded(() -> node.close(() -> isDone.set(true)));
     cluster.nodes.runUntil("the stop", SETTLE_MS, isDone::get);

@@ -95,7 +95,7 @@ final class PlainProducer {
       asked
           .view()
           .leaderForClients(partition.id())
-          .filter(it -> !outrunsLeader(partition.id(), it))
+          .filter(it -> !outrunsLeader(partition.id(), it) && !leavesLeader(partition.id(), it))
           .ifPresent(it -> leaders.merge(partition.id(), it, PlainProducer::newer));
       writeIfKnown(partition.id());
     }
@@ -115,6 +115,18 @@ final class PlainProducer {
                 .leaderForClients(partition)
                 .filter(known -> known.epoch() >= named.epoch())
                 .isEmpty());
+  }
+
+  /**
+   * Returns whether outdated metadata would take the producer away from a broker that has become
+   * the leader again. That broker could not tell it from a producer that has just returned.
+   */
+  private boolean leavesLeader(PartitionId partition, Leadership named) {
+    Leadership used = leaders.get(partition);
+    return used != null
+        && brokers.alive().stream()
+            .flatMap(it -> it.view().leaderForClients(partition).stream())
+            .anyMatch(it -> it.leader().equals(used.leader()) && it.epoch() > named.epoch());
   }
 
   private static Leadership newer(Leadership one, Leadership other) {
