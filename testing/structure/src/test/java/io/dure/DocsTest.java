@@ -324,6 +324,14 @@ class DocsTest {
             "README.md:12: docs/nothing.md is not a known link target");
   }
 
+  /** Blanks the first column of the changelog's tables of names that no longer exist. */
+  private static String withoutRemovedNames(String page) {
+    return Pattern.compile("(?m)^\\| Removed \\| Use instead \\|\\n(\\|.*\\n)+")
+        .matcher(page)
+        .replaceAll(
+            table -> Matcher.quoteReplacement(table.group().replaceAll("(?m)^\\|[^|]*", "|")));
+  }
+
   private static void assertNone(Function<Page, List<String>> wrong) {
     Stream<Path> top =
         Stream.of(
@@ -337,7 +345,7 @@ class DocsTest {
     List<String> found =
         Stream.of(top, files("docs", ".md").stream(), moduleReadmes())
             .flatMap(pages -> pages)
-            .map(path -> new Page(path, text(List.of(path))))
+            .map(path -> new Page(path, withoutRemovedNames(text(List.of(path)))))
             .flatMap(page -> wrong.apply(page).stream())
             .toList();
     assertThat(found).isEmpty();
