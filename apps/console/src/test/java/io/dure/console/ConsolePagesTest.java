@@ -52,7 +52,14 @@ class ConsolePagesTest {
   private Endpoint open(Write write) {
     try {
       return console.open(
-          new ConsoleSettings(new Endpoint("127.0.0.1", 0), 0, write, List.of("broker-1.example")));
+          new ConsoleSettings(
+              new Endpoint("127.0.0.1", 0),
+              0,
+              write,
+              List.of("broker-1.example"),
+              List.of(),
+              Optional.empty(),
+              Optional.empty()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -75,7 +82,14 @@ class ConsolePagesTest {
       // The doctor connects to these addresses, so they are set to the console's own address.
       node.apply(
           new BrokerRegistered(
-              new NodeId(id), new UUID(0, id), new Incarnation(id), at, Optional.empty()));
+              new NodeId(id),
+              new UUID(0, id),
+              new Incarnation(id),
+              at,
+              Optional.empty(),
+              List.of(),
+              false,
+              false));
     }
     node.silentPeersMs = Map.of(other, 9_000L);
 
@@ -190,7 +204,10 @@ class ConsolePagesTest {
             new UUID(0, 3),
             new Incarnation(3),
             new Endpoint("broker-3.example", 9092),
-            Optional.empty()));
+            Optional.empty(),
+            List.of(),
+            false,
+            false));
 
     node.otherConsole = Optional.of(console);
     assertThat(get("/api/consoles").body())
@@ -206,7 +223,15 @@ class ConsolePagesTest {
       var everywhere = new Endpoint("0.0.0.0", 0);
       int port =
           other
-              .open(new ConsoleSettings(everywhere, 0, Write.LOCAL, List.of("broker-3.example")))
+              .open(
+                  new ConsoleSettings(
+                      everywhere,
+                      0,
+                      Write.LOCAL,
+                      List.of("broker-3.example"),
+                      List.of(),
+                      Optional.empty(),
+                      Optional.empty()))
               .port();
       assertThat(get("/api/consoles").body())
           .contains(
@@ -581,9 +606,14 @@ class ConsolePagesTest {
   @Test
   void busyExplicitPortFailsAndBusyDefaultPortFallsBack() throws Exception {
     try (var second = new Console(node, node, node)) {
-      var same = new ConsoleSettings(at, 0, Write.LOCAL, List.of());
+      var same =
+          new ConsoleSettings(
+              at, 0, Write.LOCAL, List.of(), List.of(), Optional.empty(), Optional.empty());
       assertThatThrownBy(() -> second.open(same)).isInstanceOf(IOException.class);
-      Endpoint next = second.open(new ConsoleSettings(at, 32, Write.LOCAL, List.of()));
+      Endpoint next =
+          second.open(
+              new ConsoleSettings(
+                  at, 32, Write.LOCAL, List.of(), List.of(), Optional.empty(), Optional.empty()));
       assertThat(next.port()).isGreaterThan(at.port()).isLessThanOrEqualTo(at.port() + 32);
     }
   }

@@ -185,7 +185,10 @@ public final class FakeNode
             new UUID(0, id),
             new Incarnation(id),
             new Endpoint("127.0.0.1", 9090 + id),
-            Optional.empty()));
+            Optional.empty(),
+            List.of(),
+            false,
+            false));
   }
 
   public ClusterImage fence(int id) {
@@ -292,7 +295,7 @@ public final class FakeNode
 
   @Override
   public List<MemoryUse> memory() {
-    return List.of(new MemoryUse(Budget.PRODUCERS, 1_000, 400, 3, 2));
+    return List.of(new MemoryUse(Budget.PRODUCERS, 1_000, 400, 3, 2, Optional.empty()));
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.dure.http.ConsoleSettings.Write;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -29,7 +30,13 @@ class RebindingTest {
     try (var console = new Console(node, node, node)) {
       var settings =
           new ConsoleSettings(
-              new Endpoint(address, 0), 0, Write.LOCAL, List.of("broker-1.example"));
+              new Endpoint(address, 0),
+              0,
+              Write.LOCAL,
+              List.of("broker-1.example"),
+              List.of(),
+              Optional.empty(),
+              Optional.empty());
       int port = console.open(settings).port();
       String headers = "Host: %s:%d\r\n%s: *\r\n".formatted(name, port, header);
 

@@ -10,9 +10,6 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.admin.AdminFixture;
 import io.dure.broker.operation.Operations;
-import io.dure.broker.produce.ValidationThreads;
-import io.dure.broker.quota.QuotaWindow;
-import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.CertificateAuthorities;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.FakeAccess;
@@ -22,7 +19,6 @@ import io.dure.broker.request.FakeVolume;
 import io.dure.broker.request.ForwardedRequestCodec;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.InternalTopics;
-import io.dure.broker.request.TlsStores;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.group.GroupSettings;
@@ -173,7 +169,7 @@ final class AuthorizationFixture {
         cluster,
         partitions,
         () -> NO_QUORUM,
-        BrokerSettings.DEFAULT,
+        BrokerParts.SETTINGS,
         GroupSettings.DEFAULTS,
         TxnSettings.DEFAULTS,
         List.of(),
@@ -185,12 +181,12 @@ final class AuthorizationFixture {
         () -> AdminFixture.STATUS,
         isSecure ? Optional.of(security.tokens()) : Optional.empty(),
         isSecure ? security.authorities() : CertificateAuthorities.NONE,
-        TlsStores.NONE,
-        QuotaWindow.DEFAULT,
+        BrokerParts.NO_TLS_STORES,
+        BrokerParts.QUOTA_WINDOW,
         MemoryBudgets.ofHeap(1L << 30),
         clock,
         new FakeRng(),
-        ValidationThreads.DIRECT,
+        BrokerParts.DIRECT_VALIDATION,
         cluster.loop,
         Runnable::run);
   }

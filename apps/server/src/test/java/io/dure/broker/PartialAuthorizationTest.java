@@ -6,7 +6,6 @@ import static io.dure.broker.AuthorizationFixture.TRANSACTIONAL_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.broker.group.FindCoordinatorHandler;
-import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.FakeAccess;
 import io.dure.broker.request.FakeReply;
 import io.dure.broker.request.ResourcePermission;
@@ -228,7 +227,7 @@ class PartialAuthorizationTest {
     var handler =
         new FindCoordinatorHandler(
             cluster,
-            new TopicCreation(cluster, BrokerSettings.DEFAULT, new FakeRng(), cluster.audit));
+            new TopicCreation(cluster, BrokerParts.SETTINGS, new FakeRng(), cluster.audit));
     var denied = new FakeReply<FindCoordinatorResponseData>(ApiKeys.FIND_COORDINATOR, 6);
     var partly = new FakeReply<FindCoordinatorResponseData>(ApiKeys.FIND_COORDINATOR, 6);
 

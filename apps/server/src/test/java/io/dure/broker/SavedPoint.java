@@ -12,6 +12,7 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.request.InternalTopics;
 import io.dure.group.GroupRecord;
+import io.dure.group.OffsetSlot;
 import io.dure.group.RecordCodec;
 import io.dure.group.StoredOffset;
 import io.dure.log.LogView;
@@ -48,7 +49,11 @@ final class SavedPoint {
   static void write(Bucket bucket, List<MetadataRecord> metadata) {
     var offset =
         new GroupRecord.OffsetStored(
-            AuthorizationFixture.GROUP, TOPIC, 0, new StoredOffset(1, -1, "", 0, -1, TOPIC_ID));
+            AuthorizationFixture.GROUP,
+            TOPIC,
+            0,
+            new StoredOffset(1, -1, "", 0, -1, TOPIC_ID),
+            OffsetSlot.OWN);
     List<RestorePoint.Topic> topics =
         List.of(
             topic(bucket, TOPIC_ID, TOPIC, "key".getBytes(UTF_8), Optional.empty()),
@@ -86,7 +91,7 @@ final class SavedPoint {
     EpochHistory history = EpochHistory.emptyAt(0).append(0, 1);
     var extent = new LogView.Extent(file, 0, batch.remaining(), 1);
     var scan = new ChunkScan(List.of(extent), 0, history, Integer.MAX_VALUE);
-    var state = new ChunkFooter.SeriesState(history, 0, scan.batchBytes());
+    var state = new ChunkFooter.SeriesState(history, 0, scan.batchBytes(), Optional.empty());
     Chunk chunk =
         scan.upload(bucket, new PartitionId(id, 0), ChunkSeries.NONE, state, 1, List.of(), 0);
     var kind = name.equals(TOPIC) ? RestorePoint.Kind.USER : RestorePoint.Kind.GROUP_OFFSETS;

@@ -49,7 +49,7 @@ class ConsoleTlsTest {
     var ca = CertificateAuthority.create(directory, "ours");
     ca.issue("broker", 30);
     ca.issue("client", 30);
-    Tls certificates = Tls.of(new TlsSettings(ca.settings("broker"), false));
+    Tls certificates = Tls.of(new TlsSettings(ca.settings("broker"), false), true);
     var tls = settings(certificates, true);
     var node = new FakeNode();
     node.certificateEndsMs = Optional.of(node.wallMs + 5_000);
@@ -88,7 +88,7 @@ class ConsoleTlsTest {
     var ca = CertificateAuthority.create(directory, "ours");
     ca.issue("broker", 30);
     ca.issue("client", 30);
-    Tls certificates = Tls.of(new TlsSettings(ca.settings("broker"), false));
+    Tls certificates = Tls.of(new TlsSettings(ca.settings("broker"), false), true);
     var tls = settings(certificates, false);
     var node = new FakeNode();
     var accounts = new FakeAccounts();
@@ -134,7 +134,7 @@ class ConsoleTlsTest {
     var ca = CertificateAuthority.create(directory, "ours");
     ca.issue("broker", 30);
     ca.issue("client", 30);
-    Tls certificates = Tls.of(new TlsSettings(ca.settings("broker"), false));
+    Tls certificates = Tls.of(new TlsSettings(ca.settings("broker"), false), true);
     var isTrusted = new AtomicBoolean(true);
     var tls =
         new ConsoleSettings.Tls(
@@ -172,7 +172,7 @@ class ConsoleTlsTest {
     SSLContext client = ClientContext.of(ca.trusting());
     var node = new FakeNode();
     try (var console = new Console(node, node, node)) {
-      int port = open(console, settings(Tls.of(new TlsSettings(ssl, false)), false));
+      int port = open(console, settings(Tls.of(new TlsSettings(ssl, false), true), false));
 
       handshake(client, port, socket -> socket.setEnabledProtocols(new String[] {"TLSv1.3"}));
       assertThatThrownBy(() ->

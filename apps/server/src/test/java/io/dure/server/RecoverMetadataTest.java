@@ -87,7 +87,7 @@ class RecoverMetadataTest {
   void recoveryKeepsTheBackupsClaimItsPurgesAndARunningRestore() {
     var id = new UUID(4, 1);
     var topic = new TopicId(id);
-    var claim = new BackupClaim(3, id, List.of(), ChunkSeries.NONE, Set.of(), 0);
+    var claim = new BackupClaim(3, id, List.of(), ChunkSeries.NONE, Set.of(), 0, Optional.empty());
     var point = new PointRef("file:///backup", "19700101T000000.000Z");
     var restore =
         new RestoreImage(

@@ -139,46 +139,6 @@ public record Observations(
       unheard = unheard.map(Map::copyOf);
       brokenLinks = List.copyOf(brokenLinks);
     }
-
-    /** Creates a broker without certificate information. */
-    public Broker(
-        int id,
-        String address,
-        boolean live,
-        Reachability reach,
-        Optional<Disk> disk,
-        Optional<Long> clockAheadMs,
-        Optional<Double> flushP99Ms,
-        List<String> failedReplicas,
-        Optional<Map<Integer, Long>> unheard) {
-      this(
-          id,
-          address,
-          live,
-          reach,
-          disk,
-          clockAheadMs,
-          flushP99Ms,
-          failedReplicas,
-          unheard,
-          List.of(),
-          Optional.empty(),
-          false,
-          List.of(),
-          0);
-    }
-
-    /** Creates a broker without failed replicas or link information. */
-    public Broker(
-        int id,
-        String address,
-        boolean live,
-        Reachability reach,
-        Optional<Disk> disk,
-        Optional<Long> clockAheadMs,
-        Optional<Double> flushP99Ms) {
-      this(id, address, live, reach, disk, clockAheadMs, flushP99Ms, List.of(), Optional.empty());
-    }
   }
 
   /**

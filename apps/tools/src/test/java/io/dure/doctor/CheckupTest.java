@@ -45,7 +45,7 @@ class CheckupTest {
   }
 
   private static Broker broker(int id, boolean live, Reachability reach) {
-    return new Broker(
+    return ObservedBrokers.of(
         id,
         "10.0.0." + id + ":9092",
         live,
@@ -296,7 +296,7 @@ class CheckupTest {
   void unreachableLoopbackAddressIsReported() {
     brokers.set(
         0,
-        new Broker(
+        ObservedBrokers.of(
             1,
             "127.0.0.1:9092",
             true,
@@ -312,7 +312,7 @@ class CheckupTest {
   void duplicateAdvertisedAddressIsReported() {
     brokers.set(
         1,
-        new Broker(
+        ObservedBrokers.of(
             2,
             "10.0.0.1:9092",
             true,
@@ -344,7 +344,7 @@ class CheckupTest {
     Broker healthy = brokers.getFirst();
     brokers.set(
         0,
-        new Broker(
+        ObservedBrokers.of(
             healthy.id(),
             healthy.address(),
             true,
@@ -366,7 +366,7 @@ class CheckupTest {
     Broker healthy = brokers.get(id - 1);
     brokers.set(
         id - 1,
-        new Broker(
+        ObservedBrokers.of(
             id,
             healthy.address(),
             healthy.live(),
@@ -477,7 +477,7 @@ class CheckupTest {
       Broker before = brokers.get(i);
       brokers.set(
           i,
-          new Broker(
+          ObservedBrokers.of(
               before.id(),
               before.address(),
               true,
@@ -490,7 +490,7 @@ class CheckupTest {
   }
 
   private static Broker brokerWith(Disk disk, long clockAheadMs, double flushMs) {
-    return new Broker(
+    return ObservedBrokers.of(
         1,
         "10.0.0.1:9092",
         true,
@@ -611,7 +611,7 @@ class CheckupTest {
   @Test
   void missingObservationsProduceNoFindings() {
     brokers.replaceAll(broker ->
-        new Broker(
+        ObservedBrokers.of(
             broker.id(),
             broker.address(),
             true,

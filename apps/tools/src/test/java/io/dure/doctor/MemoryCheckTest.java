@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the findings about memory budgets. */
 class MemoryCheckTest {
   private static List<Finding> findings(Budget share, long usedMib) {
-    var use = new MemoryUse(share, 100 << 20, usedMib << 20, 7, 5);
+    var use = new MemoryUse(share, 100 << 20, usedMib << 20, 7, 5, Optional.empty());
     return MemoryCheck.of(Map.of(2, List.of(use)));
   }
 

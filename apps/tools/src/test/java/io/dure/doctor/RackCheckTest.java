@@ -53,7 +53,7 @@ class RackCheckTest {
     List<Broker> brokers =
         IntStream.rangeClosed(1, 5)
             .mapToObj(id ->
-                new Broker(
+                ObservedBrokers.of(
                     id,
                     "host:" + id,
                     true,

@@ -17,12 +17,7 @@ public sealed interface GroupRecord {
    */
   record OffsetStored(
       String groupId, String topic, int partition, StoredOffset offset, OffsetSlot slot)
-      implements GroupRecord {
-    /** Creates the record for a key with the storage name. */
-    public OffsetStored(String groupId, String topic, int partition, StoredOffset offset) {
-      this(groupId, topic, partition, offset, OffsetSlot.OWN);
-    }
-  }
+      implements GroupRecord {}
 
   /**
    * An offset in an open transaction. It takes effect when the transaction's commit marker is in

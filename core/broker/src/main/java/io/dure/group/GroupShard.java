@@ -45,11 +45,6 @@ public final class GroupShard {
   private final Rebalance rebalance;
   private long nextExpiryMs = Long.MAX_VALUE;
 
-  /** Creates a shard with no memory limit. */
-  public GroupShard(GroupSettings settings, NodeId self) {
-    this(settings, self, MemoryBudget.unlimited());
-  }
-
   /**
    * Creates an empty shard.
    *

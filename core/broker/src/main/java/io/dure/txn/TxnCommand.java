@@ -26,16 +26,7 @@ public sealed interface TxnCommand extends CoordinatorCommand<TxnResponse> {
       Optional<ProducerRef> expected,
       OptionalLong freshId,
       long minId)
-      implements TxnCommand {
-    /** Creates a command for a cluster in which every producer ID is valid. */
-    public Init(
-        String transactionalId,
-        int timeoutMs,
-        Optional<ProducerRef> expected,
-        OptionalLong freshId) {
-      this(transactionalId, timeoutMs, expected, freshId, 0);
-    }
-  }
+      implements TxnCommand {}
 
   /**
    * Adds partitions to the transaction; the first partition starts it. The response is {@link

@@ -29,11 +29,6 @@ public final class TxnShard {
   private Optional<CommitHold> hold = Optional.empty();
   private long nextExpiryMs = Long.MAX_VALUE;
 
-  /** Creates a shard with no memory limit. */
-  public TxnShard(TxnSettings settings) {
-    this(settings, MemoryBudget.unlimited());
-  }
-
   public TxnShard(TxnSettings settings, MemoryBudget memory) {
     this.table = new TxnTable(memory, settings.timeoutSlackMs());
     this.admission = new TxnAdmission(settings, table);

@@ -9,7 +9,6 @@ import io.dure.base.TopicId;
 import io.dure.broker.audit.AuditTrail;
 import io.dure.broker.quota.ClientQuotas;
 import io.dure.broker.quota.QuotaKind;
-import io.dure.broker.quota.QuotaWindow;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.RequestContext;
 import io.dure.config.Feature;
@@ -93,7 +92,8 @@ public final class FakeCluster implements Cluster {
   /** The failures for which the client has been prompted to refresh its metadata. */
   private final Set<Long> prompted = new HashSet<>();
 
-  private final ClientQuotas quotas = new ClientQuotas(this, QuotaWindow.DEFAULT, clock(), loop);
+  private final ClientQuotas quotas =
+      new ClientQuotas(this, BrokerParts.QUOTA_WINDOW, clock(), loop);
   private boolean isLoaded = true;
   private ClusterImage image = ClusterImage.EMPTY;
   private int topics;

@@ -21,7 +21,6 @@ import io.dure.broker.group.OffsetCommitHandler;
 import io.dure.broker.group.OffsetDeleteHandler;
 import io.dure.broker.group.OffsetFetchHandler;
 import io.dure.broker.group.SyncGroupHandler;
-import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.FakeReply;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Ids;
@@ -88,8 +87,7 @@ class GroupHandlersTest {
       new GroupShards(cluster, GroupSettings.DEFAULTS, MemoryBudgets.ofHeap(1L << 30), clock());
   private final FindCoordinatorHandler find =
       new FindCoordinatorHandler(
-          cluster,
-          new TopicCreation(cluster, BrokerSettings.DEFAULT, new FakeRng(), cluster.audit));
+          cluster, new TopicCreation(cluster, BrokerParts.SETTINGS, new FakeRng(), cluster.audit));
   private final JoinGroupHandler join = new JoinGroupHandler(groups, new FakeRng());
   private TopicId read = TopicId.ZERO;
   private PartitionId partition = PartitionId.METADATA;
@@ -283,7 +281,7 @@ class GroupHandlersTest {
     var fresh = new FakeCluster();
     var handler =
         new FindCoordinatorHandler(
-            fresh, new TopicCreation(fresh, BrokerSettings.DEFAULT, new FakeRng(), fresh.audit));
+            fresh, new TopicCreation(fresh, BrokerParts.SETTINGS, new FakeRng(), fresh.audit));
     var reply = new FakeReply<FindCoordinatorResponseData>(ApiKeys.FIND_COORDINATOR, 3);
     handler.handle(new FindCoordinatorRequestData().setKey(GROUP), fresh.request(3), reply);
     fresh.loop.advance(2_000);

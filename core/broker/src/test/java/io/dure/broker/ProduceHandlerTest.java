@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
-import io.dure.broker.coordinator.TransactionVerifier;
 import io.dure.broker.produce.ProduceHandler;
 import io.dure.broker.produce.ValidationThreads;
-import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.FakeReply;
 import io.dure.broker.request.Ids;
 import io.dure.broker.request.InternalTopics;
@@ -62,8 +60,8 @@ class ProduceHandlerTest {
     new ProduceHandler(
             cluster,
             partitions,
-            BrokerSettings.DEFAULT,
-            TransactionVerifier.closed(),
+            BrokerParts.SETTINGS,
+            BrokerParts.closedVerifier(),
             activity,
             new ValidationThreads(Runnable::run, Runnable::run, () -> 0, growth))
         .handle(request, context, reply);

@@ -4,13 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
-import io.dure.broker.coordinator.TransactionVerifier;
 import io.dure.broker.fetch.FetchHandler;
 import io.dure.broker.forward.ForwardingHandler;
 import io.dure.broker.produce.ProduceHandler;
-import io.dure.broker.produce.ValidationThreads;
 import io.dure.broker.quota.QuotaKind;
-import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.FakeReply;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Ids;
@@ -52,11 +49,7 @@ class QuotaHandlersTest {
   private final FakePartitions partitions = new FakePartitions();
   private final FetchHandler fetches =
       new FetchHandler(
-          cluster,
-          partitions,
-          BrokerSettings.DEFAULT,
-          MemoryBudgets.ofHeap(1 << 30),
-          new FakeRng());
+          cluster, partitions, BrokerParts.SETTINGS, MemoryBudgets.ofHeap(1 << 30), new FakeRng());
 
   private <Q extends ApiMessage, R extends ApiMessage> R send(
       ApiKeys api, Handler<Q, R> handler, Q request, int version) {
@@ -74,10 +67,10 @@ class QuotaHandlersTest {
         new ProduceHandler(
             cluster,
             partitions,
-            BrokerSettings.DEFAULT,
-            TransactionVerifier.closed(),
+            BrokerParts.SETTINGS,
+            BrokerParts.closedVerifier(),
             new ProducerActivity(),
-            ValidationThreads.DIRECT);
+            BrokerParts.DIRECT_VALIDATION);
     cluster.limit(QuotaKind.PRODUCE, 10);
 
     ProduceResponseData first =
@@ -214,7 +207,7 @@ class QuotaHandlersTest {
     RealController.attach(cluster);
     cluster.limit(QuotaKind.PARTITIONS, 2);
     create(7, false, "a");
-    var creation = new TopicCreation(cluster, BrokerSettings.DEFAULT, new FakeRng(), cluster.audit);
+    var creation = new TopicCreation(cluster, BrokerParts.SETTINGS, new FakeRng(), cluster.audit);
 
     creation.create(
         Set.of("b", "__consumer_offsets"), cluster.nowMs() + 100, cluster.request(9), () -> {});

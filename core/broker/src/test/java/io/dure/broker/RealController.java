@@ -6,6 +6,7 @@ import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.ControllerEffect;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.api.ControllerSettings;
+import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.MetadataRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,9 @@ public final class RealController {
 
   private RealController(FakeCluster cluster) {
     this.cluster = cluster;
-    controller = new Controller(cluster.self(), ControllerSettings.DEFAULTS);
+    controller =
+        new Controller(
+            cluster.self(), ControllerSettings.DEFAULTS, MemoryBudgets.ofHeap(Long.MAX_VALUE));
     step(
         new ControllerEvent.Activated(
             1,

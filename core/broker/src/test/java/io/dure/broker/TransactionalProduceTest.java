@@ -6,8 +6,6 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.coordinator.TransactionVerifier;
 import io.dure.broker.produce.ProduceHandler;
-import io.dure.broker.produce.ValidationThreads;
-import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.FakeReply;
 import io.dure.broker.request.Ids;
 import io.dure.log.producer.VerificationGuard;
@@ -115,10 +113,10 @@ class TransactionalProduceTest {
     new ProduceHandler(
             cluster,
             partitions,
-            BrokerSettings.DEFAULT,
+            BrokerParts.SETTINGS,
             verifier,
             new ProducerActivity(),
-            ValidationThreads.DIRECT)
+            BrokerParts.DIRECT_VALIDATION)
         .handle(request, cluster.request(version), reply);
     cluster.loop.turn();
     return reply;
@@ -278,10 +276,10 @@ class TransactionalProduceTest {
         new ProduceHandler(
             cluster,
             partitions,
-            BrokerSettings.DEFAULT,
+            BrokerParts.SETTINGS,
             verifier,
             new ProducerActivity(),
-            ValidationThreads.DIRECT);
+            BrokerParts.DIRECT_VALIDATION);
     partitions.pendingMarkerAttempts.put(new PartitionId(topic, 0), 1);
     var first = new FakeReply<ProduceResponseData>(ApiKeys.PRODUCE, 12);
     var second = new FakeReply<ProduceResponseData>(ApiKeys.PRODUCE, 12);

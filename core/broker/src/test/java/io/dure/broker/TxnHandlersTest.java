@@ -7,7 +7,6 @@ import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.broker.coordinator.CoordinatorReply;
-import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.FakeReply;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.InternalTopics;
@@ -95,7 +94,8 @@ class TxnHandlersTest {
     List<ProducerRef> given = new ArrayList<>();
     transactions.submit(
         transactionalId,
-        new TxnCommand.Init(transactionalId, 60_000, Optional.empty(), OptionalLong.of(producerId)),
+        new TxnCommand.Init(
+            transactionalId, 60_000, Optional.empty(), OptionalLong.of(producerId), 0),
         loop,
         coordinatorReply -> {
           if (coordinatorReply
@@ -132,7 +132,7 @@ class TxnHandlersTest {
         new AddOffsetsToTxnHandler(
             cluster,
             transactions,
-            new TopicCreation(cluster, BrokerSettings.DEFAULT, new FakeRng(), cluster.audit));
+            new TopicCreation(cluster, BrokerParts.SETTINGS, new FakeRng(), cluster.audit));
     AddOffsetsToTxnResponseData response =
         send(
             ApiKeys.ADD_OFFSETS_TO_TXN,
@@ -281,7 +281,7 @@ class TxnHandlersTest {
     cluster.write(
         new MetadataRecord.LeaderAppointed(partition, 7, new NodeId(2), new Incarnation(2)));
     other.opened(partition, 7, new FakeOffsetsLog(loop));
-    var init = new TxnCommand.Init("pay", 60_000, Optional.empty(), OptionalLong.of(PRODUCER));
+    var init = new TxnCommand.Init("pay", 60_000, Optional.empty(), OptionalLong.of(PRODUCER), 0);
     other.submit("pay", init, loop, _ -> {});
     loop.turn();
 

@@ -139,13 +139,13 @@ class TxnHostingTest {
 
   private void forceReload() {
     log.rejecting = Optional.of(WireError.NOT_ENOUGH_REPLICAS);
-    submit(new TxnCommand.Init("other", 60_000, Optional.empty(), OptionalLong.of(8)));
+    submit(new TxnCommand.Init("other", 60_000, Optional.empty(), OptionalLong.of(8), 0));
     log.rejecting = Optional.empty();
     advance(1_000);
   }
 
   private ProducerRef initProducer() {
-    var init = new TxnCommand.Init(ID, 60_000, Optional.empty(), OptionalLong.of(7));
+    var init = new TxnCommand.Init(ID, 60_000, Optional.empty(), OptionalLong.of(7), 0);
     return ((TxnResponse.ProducerResult) resultOf(init)).producer();
   }
 

@@ -12,6 +12,7 @@ import io.dure.group.consumer.HeartbeatRequest;
 import io.dure.group.consumer.HeartbeatResponse;
 import io.dure.group.consumer.TopicPermissions;
 import io.dure.group.member.PartitionSet;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataRecord;
@@ -38,7 +39,8 @@ class ConsumerGroupTest {
                   .with(ConsumerSettings::maxMembers, 3)
                   .get())
           .get();
-  private final GroupShard shard = new GroupShard(settings, new NodeId(1));
+  private final GroupShard shard =
+      new GroupShard(settings, new NodeId(1), MemoryBudget.unlimited());
   private long nowMs = 1_000;
   private TopicPermissions permissions = TopicPermissions.ALL;
 

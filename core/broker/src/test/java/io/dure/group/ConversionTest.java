@@ -15,6 +15,7 @@ import io.dure.group.consumer.HeartbeatResponse;
 import io.dure.group.consumer.TopicPermissions;
 import io.dure.group.consumer.Topics;
 import io.dure.group.member.PartitionSet;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.wire.WireError;
@@ -40,7 +41,8 @@ class ConversionTest {
 
   private final List<GroupRecord> log = new ArrayList<>();
   private final Map<Long, GroupResponse> responses = new HashMap<>();
-  private GroupShard shard = new GroupShard(GroupSettings.DEFAULTS, new NodeId(1));
+  private GroupShard shard =
+      new GroupShard(GroupSettings.DEFAULTS, new NodeId(1), MemoryBudget.unlimited());
   private long nowMs = 1_000;
   private long nextTicket;
 
@@ -74,7 +76,7 @@ class ConversionTest {
   }
 
   private void failOver() {
-    shard = new GroupShard(GroupSettings.DEFAULTS, new NodeId(1));
+    shard = new GroupShard(GroupSettings.DEFAULTS, new NodeId(1), MemoryBudget.unlimited());
     log.forEach(shard::apply);
     collect(shard.resume(IMAGE, now()));
   }

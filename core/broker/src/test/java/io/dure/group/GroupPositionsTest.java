@@ -57,7 +57,7 @@ class GroupPositionsTest {
 
   private static GroupRecord.OffsetStored offset(int partition, long offset) {
     return new GroupRecord.OffsetStored(
-        "g", "t", partition, new StoredOffset(offset, -1, "", 0, -1, TopicId.ZERO));
+        "g", "t", partition, new StoredOffset(offset, -1, "", 0, -1, TopicId.ZERO), OffsetSlot.OWN);
   }
 
   private void pending(long producerId, int partition, long offset) {

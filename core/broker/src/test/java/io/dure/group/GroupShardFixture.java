@@ -9,6 +9,7 @@ import io.dure.codec.Blob;
 import io.dure.codec.FieldWriter;
 import io.dure.coordinator.Decision;
 import io.dure.coordinator.ProducerRef;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.wire.WireError;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +41,7 @@ final class GroupShardFixture {
 
   GroupShardFixture(GroupSettings settings) {
     this.settings = settings;
-    shard = new GroupShard(settings, new NodeId(1));
+    shard = new GroupShard(settings, new NodeId(1), MemoryBudget.unlimited());
     shard.resume(ClusterImage.EMPTY, now());
   }
 
@@ -115,7 +116,7 @@ final class GroupShardFixture {
   }
 
   private GroupShard replayed(List<GroupLog.Entry> entries) {
-    var copy = new GroupShard(settings, new NodeId(1));
+    var copy = new GroupShard(settings, new NodeId(1), MemoryBudget.unlimited());
     GroupLog.replay(entries, copy);
     return copy;
   }

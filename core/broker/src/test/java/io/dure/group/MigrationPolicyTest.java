@@ -17,6 +17,7 @@ import io.dure.group.consumer.MigrationPolicy;
 import io.dure.group.consumer.TopicPermissions;
 import io.dure.group.consumer.Topics;
 import io.dure.group.member.PartitionSet;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.wire.WireError;
@@ -55,7 +56,8 @@ class MigrationPolicyTest {
                         .with(ConsumerSettings::migration, policy)
                         .get())
                 .get(),
-            new NodeId(1));
+            new NodeId(1),
+            MemoryBudget.unlimited());
     shard.resume(IMAGE, now());
     return shard;
   }

@@ -8,6 +8,7 @@ import io.dure.base.NodeId;
 import io.dure.base.TopicId;
 import io.dure.codec.FieldReader;
 import io.dure.coordinator.ProducerRef;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
@@ -35,7 +36,7 @@ class OffsetSlotsTest {
   private GroupShard shard = replayed(List.of());
 
   private GroupShard replayed(List<GroupLog.Entry> entries) {
-    var next = new GroupShard(GroupSettings.DEFAULTS, new NodeId(1));
+    var next = new GroupShard(GroupSettings.DEFAULTS, new NodeId(1), MemoryBudget.unlimited());
     GroupLog.replay(entries, next);
     next.resume(image, NOW);
     return next;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.Moment;
 import io.dure.base.NodeId;
 import io.dure.base.TopicId;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.wire.WireError;
 import java.util.List;
@@ -200,7 +201,7 @@ class OffsetsTest {
 
   @Test
   void offsetsAndEmptyGroupExpireAfterRetention() {
-    var shard = new GroupShard(GroupSettings.DEFAULTS, new NodeId(1));
+    var shard = new GroupShard(GroupSettings.DEFAULTS, new NodeId(1), MemoryBudget.unlimited());
     shard.resume(ClusterImage.EMPTY, new Moment(0, 0));
     shard.decide(1, fixture.commit("", -1, "t", 0, 7), new Moment(0, 0));
 

@@ -10,6 +10,7 @@ import io.dure.group.consumer.HeartbeatRequest;
 import io.dure.group.consumer.HeartbeatResponse;
 import io.dure.group.consumer.TopicPermissions;
 import io.dure.group.member.PartitionSet;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.security.Acl;
@@ -40,7 +41,8 @@ class PatternPermissionsTest {
   private final Map<String, Integer> epochs = new HashMap<>();
   private final Map<String, Set<String>> assigned = new HashMap<>();
   private ClusterImage image = ClusterImage.EMPTY;
-  private GroupShard shard = new GroupShard(GroupSettings.DEFAULTS, new NodeId(1));
+  private GroupShard shard =
+      new GroupShard(GroupSettings.DEFAULTS, new NodeId(1), MemoryBudget.unlimited());
   private long nowMs = 1_000;
 
   PatternPermissionsTest() {
@@ -148,7 +150,7 @@ class PatternPermissionsTest {
 
   /** Moves the coordinator to another broker, which replays the log. */
   private void moveCoordinator() {
-    shard = new GroupShard(GroupSettings.DEFAULTS, new NodeId(1));
+    shard = new GroupShard(GroupSettings.DEFAULTS, new NodeId(1), MemoryBudget.unlimited());
     log.forEach(shard::apply);
     log.addAll(shard.resume(image, now()).records());
   }

@@ -29,7 +29,7 @@ class RecordCodecTest {
   void offsetWithoutTopicIdUsesVersion3() {
     var record =
         new GroupRecord.OffsetStored(
-            "g", "to", 5, new StoredOffset(258, 7, "hi", 1, -1, TopicId.ZERO));
+            "g", "to", 5, new StoredOffset(258, 7, "hi", 1, -1, TopicId.ZERO), OffsetSlot.OWN);
 
     assertThat(hex(RecordCodec.key(record))).isEqualTo("0001" + "000167" + "0002746f" + "00000005");
     assertThat(hex(RecordCodec.value(record).orElseThrow()))
@@ -41,7 +41,8 @@ class RecordCodecTest {
   void offsetWithTopicIdUsesVersion4() {
     var id = new TopicId(new UUID(0x0102030405060708L, 0x1112131415161718L));
     var record =
-        new GroupRecord.OffsetStored("g", "to", 5, new StoredOffset(258, 7, "hi", 1, -1, id));
+        new GroupRecord.OffsetStored(
+            "g", "to", 5, new StoredOffset(258, 7, "hi", 1, -1, id), OffsetSlot.OWN);
 
     assertThat(hex(RecordCodec.value(record).orElseThrow()))
         .isEqualTo(
@@ -60,7 +61,8 @@ class RecordCodecTest {
   @Test
   void offsetWithExpiryUsesVersion1() {
     var record =
-        new GroupRecord.OffsetStored("g", "t", 0, new StoredOffset(1, -1, "", 2, 3, TopicId.ZERO));
+        new GroupRecord.OffsetStored(
+            "g", "t", 0, new StoredOffset(1, -1, "", 2, 3, TopicId.ZERO), OffsetSlot.OWN);
 
     assertThat(hex(RecordCodec.value(record).orElseThrow()))
         .isEqualTo("0001" + "0000000000000001" + "0000" + "0000000000000002" + "0000000000000003");

@@ -66,7 +66,9 @@ class ShareCodecTest {
     var summary = new ShareSummary(1, 2, 3, 4, 5, Optional.of(6L), 7, 8);
     assertFormat(
         new ShareRecord.HeaderStored(
-            "g", PARTITION, new StateHeader(Optional.of(10L), 11, Optional.of(summary), 9)),
+            "g",
+            PARTITION,
+            new StateHeader(Optional.of(10L), 11, Optional.of(summary), 9, List.of(), false)),
         new ShareRecord.HeaderForgotten("g", PARTITION),
         "2712" + PARTITION_KEY,
         "0000 01 000000000000000a 000000000000000b 01 0000000000000001 0000000000000002"
@@ -74,7 +76,9 @@ class ShareCodecTest {
             + "00000009");
     assertFormat(
         new ShareRecord.HeaderStored(
-            "g", PARTITION, new StateHeader(Optional.empty(), 0, Optional.empty(), 1)),
+            "g",
+            PARTITION,
+            new StateHeader(Optional.empty(), 0, Optional.empty(), 1, List.of(), false)),
         new ShareRecord.HeaderForgotten("g", PARTITION),
         "2712" + PARTITION_KEY,
         "0000 00 0000000000000000 00 00000001");

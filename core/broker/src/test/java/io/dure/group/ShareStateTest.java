@@ -84,7 +84,9 @@ class ShareStateTest {
 
   private ShareRecord header(long owner, long sequence, ShareSummary summary) {
     return new ShareRecord.HeaderStored(
-        GROUP, partition, new StateHeader(Optional.of(owner), sequence, Optional.of(summary), 2));
+        GROUP,
+        partition,
+        new StateHeader(Optional.of(owner), sequence, Optional.of(summary), 2, List.of(), false));
   }
 
   private Map<PartitionId, Optional<ShareSummary>> summaries() {

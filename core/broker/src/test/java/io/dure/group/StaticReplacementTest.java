@@ -9,6 +9,7 @@ import io.dure.base.TopicId;
 import io.dure.group.consumer.HeartbeatRequest;
 import io.dure.group.consumer.TopicPermissions;
 import io.dure.group.member.PartitionSet;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import java.util.ArrayList;
@@ -35,7 +36,7 @@ class StaticReplacementTest {
   private GroupShard shard = loaded(List.of());
 
   private static GroupShard loaded(List<GroupRecord> records) {
-    var shard = new GroupShard(GroupSettings.DEFAULTS, SELF);
+    var shard = new GroupShard(GroupSettings.DEFAULTS, SELF, MemoryBudget.unlimited());
     records.forEach(shard::apply);
     shard.resume(IMAGE, new Moment(0, 0));
     return shard;

@@ -6,6 +6,7 @@ import io.dure.base.Moment;
 import io.dure.base.NodeId;
 import io.dure.base.TopicId;
 import io.dure.coordinator.ProducerRef;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.wire.WireError;
 import java.util.List;
@@ -225,7 +226,7 @@ class TransactionalOffsetsTest {
 
   @Test
   void openTransactionPreventsOffsetExpiration() {
-    var shard = new GroupShard(GroupSettings.DEFAULTS, new NodeId(1));
+    var shard = new GroupShard(GroupSettings.DEFAULTS, new NodeId(1), MemoryBudget.unlimited());
     shard.resume(ClusterImage.EMPTY, new Moment(0, 0));
     shard.decide(1, fixture.commit("", -1, "t", 0, 7), new Moment(0, 0));
     shard.decide(2, fixture.commitInTransaction(7, "t", 0, 8), new Moment(0, 0));

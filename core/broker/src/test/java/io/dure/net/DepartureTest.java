@@ -50,7 +50,7 @@ class DepartureTest {
   DepartureTest(boolean isSecure, @TempDir Path directory) throws Exception {
     var authority = CertificateAuthority.create(directory, "ca");
     authority.issue("broker", 30);
-    Tls tls = Tls.of(new TlsSettings(authority.settings("broker"), false));
+    Tls tls = Tls.of(new TlsSettings(authority.settings("broker"), false), true);
     server =
         new ToyServer(1, 0, 1, SETTINGS, Optional.empty(), Optional.of(tls).filter(_ -> isSecure));
     server.open(new Handlers());

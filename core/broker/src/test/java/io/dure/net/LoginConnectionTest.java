@@ -229,7 +229,7 @@ class LoginConnectionTest {
 
   @Test
   void requestMemoryIsReleasedForEveryAuthenticationOutcome() throws Exception {
-    Tls tls = Tls.of(new TlsSettings(ca.settings("broker"), false));
+    Tls tls = Tls.of(new TlsSettings(ca.settings("broker"), false), true);
     try (var server = server(1, Optional.of(tls), accounts().logins(), Optional.empty())) {
       server.open(new ToyHandlers(server.port()));
       InboundConnections inbound = server.peers.inbound();
@@ -420,7 +420,7 @@ class LoginConnectionTest {
 
   @Test
   void brokerWithTrustedCertificateNeedsNoSasl() throws Exception {
-    Tls tls = Tls.of(new TlsSettings(ca.settings("broker"), false));
+    Tls tls = Tls.of(new TlsSettings(ca.settings("broker"), false), true);
     try (var one = server(1, Optional.of(tls), accounts().logins(), Optional.empty());
         var two = server(2, Optional.of(tls), accounts().logins(), Optional.empty())) {
       one.peers.dial(two.endpoint());
@@ -440,7 +440,7 @@ class LoginConnectionTest {
 
   @Test
   void joinTokenReplacesSaslOnlyForJoinRequest() throws Exception {
-    Tls tls = Tls.of(new TlsSettings(ca.settings("broker"), false));
+    Tls tls = Tls.of(new TlsSettings(ca.settings("broker"), false), true);
     try (var server = server(1, Optional.of(tls), accounts().logins(), Optional.empty())) {
       try (var early = secure(server, ca.trusting())) { // before the server accepts requests
         early.out.write(JoinRequest.requestFrame("valid").array());

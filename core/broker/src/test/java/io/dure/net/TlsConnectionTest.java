@@ -74,7 +74,7 @@ class TlsConnectionTest {
   private static Tls tls(String clientAuth, boolean allowPlaintext) throws Exception {
     Map<String, String> ssl = new HashMap<>(trustedCa.settings("broker"));
     ssl.put("ssl.client.auth", clientAuth);
-    return Tls.of(new TlsSettings(ssl, allowPlaintext));
+    return Tls.of(new TlsSettings(ssl, allowPlaintext), true);
   }
 
   private static ToyServer server(int node, Optional<Tls> tls) throws IOException {
@@ -180,7 +180,7 @@ class TlsConnectionTest {
     Map<String, String> ssl = new HashMap<>(trustedCa.settings("broker"));
     ssl.put("ssl.client.auth", clientAuth);
     ssl.putAll(settings);
-    try (var server = server(1, Optional.of(Tls.of(new TlsSettings(ssl, false))));
+    try (var server = server(1, Optional.of(Tls.of(new TlsSettings(ssl, false), true)));
         var client = secure(server, issuer, certificateName)) {
       var handlers = new ToyHandlers(server.port());
       server.open(handlers);

@@ -75,7 +75,7 @@ class TrustedCertificatesTest {
     Map<String, String> ssl = new HashMap<>(ca.settings(name));
     ssl.put("ssl.truststore.location", trustStore().toString());
     ssl.put("ssl.client.auth", clientAuth);
-    return Tls.of(new TlsSettings(ssl, false));
+    return Tls.of(new TlsSettings(ssl, false), true);
   }
 
   private static ToyServer server(

@@ -38,7 +38,7 @@ class TxnMemoryTest {
 
   private TxnResponse.ProducerResult init(String id) {
     return (TxnResponse.ProducerResult)
-        execute(new TxnCommand.Init(id, 60_000, Optional.empty(), OptionalLong.of(log.size())));
+        execute(new TxnCommand.Init(id, 60_000, Optional.empty(), OptionalLong.of(log.size()), 0));
   }
 
   private WireError add(String id, int partitions) {
@@ -77,7 +77,8 @@ class TxnMemoryTest {
   @ValueSource(booleans = {true, false})
   void endlessNewIdsSpareQuietApplicationsOpenTransactionsAndLatestCommits(boolean limitsCount) {
     if (limitsCount) {
-      shard = new TxnShard(new TxnSettings(60_000, 0, 1, 1, 100, 200, 100));
+      shard =
+          new TxnShard(new TxnSettings(60_000, 0, 1, 1, 100, 200, 100), MemoryBudget.unlimited());
     }
     TxnCommand quiet = transact("quiet");
     add("running-0-0", 1);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.Moment;
 import io.dure.coordinator.Decision;
 import io.dure.coordinator.ProducerRef;
+import io.dure.memory.MemoryBudget;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,7 +35,7 @@ class TxnShardTest {
   private final List<TxnRecord> log = new ArrayList<>();
   private final Map<Long, TxnResponse> replies = new HashMap<>();
   private final List<MarkerRequest> markerRequests = new ArrayList<>();
-  private TxnShard shard = new TxnShard(TxnSettings.DEFAULTS);
+  private TxnShard shard = new TxnShard(TxnSettings.DEFAULTS, MemoryBudget.unlimited());
   private long nowMs = 1_000;
   private long nextTicket;
   private long nextId = 500;
@@ -74,7 +75,7 @@ class TxnShardTest {
 
   /** Replaces the shard with a new one that replays the log from its serialized records. */
   private void failOver() {
-    shard = new TxnShard(TxnSettings.DEFAULTS);
+    shard = new TxnShard(TxnSettings.DEFAULTS, MemoryBudget.unlimited());
     for (TxnRecord each : log) {
       shard.apply(
           TxnRecordCodec.decode(TxnRecordCodec.key(each), TxnRecordCodec.value(each))
@@ -89,7 +90,7 @@ class TxnShardTest {
   }
 
   private TxnCommand.Init init(Optional<ProducerRef> expected) {
-    return new TxnCommand.Init(ID, 60_000, expected, OptionalLong.of(nextId++));
+    return new TxnCommand.Init(ID, 60_000, expected, OptionalLong.of(nextId++), 0);
   }
 
   private ProducerRef begin() {
@@ -232,7 +233,7 @@ class TxnShardTest {
 
   @Test
   void initRequiresAvailableProducerId() {
-    assertThat(execute(new TxnCommand.Init(ID, 60_000, Optional.empty(), OptionalLong.empty())))
+    assertThat(execute(new TxnCommand.Init(ID, 60_000, Optional.empty(), OptionalLong.empty(), 0)))
         .isEqualTo(new TxnResponse.NeedsId());
     assertThat(begin()).isEqualTo(new ProducerRef(500, (short) 0));
     assertThat(begin()).isEqualTo(new ProducerRef(500, (short) 1));
@@ -283,7 +284,7 @@ class TxnShardTest {
   @ParameterizedTest
   @CsvSource({"0", "-1", "900001"})
   void invalidTransactionTimeoutIsRejected(int timeoutMs) {
-    assertThat(execute(new TxnCommand.Init(ID, timeoutMs, Optional.empty(), OptionalLong.of(1))))
+    assertThat(execute(new TxnCommand.Init(ID, timeoutMs, Optional.empty(), OptionalLong.of(1), 0)))
         .isEqualTo(
             new TxnResponse.ProducerResult(
                 WireError.INVALID_TRANSACTION_TIMEOUT, ProducerRef.NONE));

@@ -17,11 +17,6 @@ public record MemoryUse(
     long rejections,
     long evictions,
     Optional<Applications.Usage> largest) {
-  public MemoryUse(
-      Budget budget, long limitBytes, long usedBytes, long rejections, long evictions) {
-    this(budget, limitBytes, usedBytes, rejections, evictions, Optional.empty());
-  }
-
   /** Omits the application unless the user may describe an ID that equals its prefix. */
   public MemoryUse visibleFor(Predicate<String> groups, Predicate<String> transactionalIds) {
     Predicate<String> isVisible = budget == Budget.GROUPS ? groups : transactionalIds;

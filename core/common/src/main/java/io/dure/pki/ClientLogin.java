@@ -27,18 +27,6 @@ public record ClientLogin(
     Optional<String> trusted,
     boolean checksHost,
     boolean supportsPlain) {
-  /** Creates the login for a listener that supports only SCRAM. */
-  public ClientLogin(
-      String bootstrap,
-      String protocol,
-      String mechanism,
-      String user,
-      String password,
-      Optional<String> trusted,
-      boolean checksHost) {
-    this(bootstrap, protocol, mechanism, user, password, trusted, checksHost, false);
-  }
-
   public boolean isTls() {
     return protocol.endsWith("SSL");
   }

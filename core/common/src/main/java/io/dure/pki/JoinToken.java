@@ -41,12 +41,6 @@ public final class JoinToken {
     this.bytes = bytes;
   }
 
-  /** Creates a token that expires after {@code lifetime}. */
-  public static JoinToken create(ClusterCa ca, Instant now, Duration lifetime)
-      throws GeneralSecurityException {
-    return create(ca, now, lifetime, OptionalInt.empty());
-  }
-
   /** Creates a token that at most {@code maxUses} nodes may use, if a limit is specified. */
   public static JoinToken create(ClusterCa ca, Instant now, Duration lifetime, OptionalInt maxUses)
       throws GeneralSecurityException {

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,7 +68,8 @@ class MemoryBudgetTest {
     assertThat(part.admit(Growth.NEW, 1)).isFalse();
     assertThat(part.admit(Growth.EXTENSION, 100)).isTrue();
     assertThat(groups.use(Budget.GROUPS))
-        .isEqualTo(new MemoryUse(Budget.GROUPS, groups.limitBytes(), 1_400, 1, 0));
+        .isEqualTo(
+            new MemoryUse(Budget.GROUPS, groups.limitBytes(), 1_400, 1, 0, Optional.empty()));
     assertThat(warnings).containsExactly("GROUPS p-0");
   }
 

@@ -38,6 +38,7 @@ class ClientTrustTest {
                     "billing",
                     "it's \\ \"new\"",
                     Optional.of(before),
+                    false,
                     false)
                 .properties()
             + "client.id=mine\n";

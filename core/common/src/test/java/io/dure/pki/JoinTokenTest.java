@@ -23,7 +23,7 @@ class JoinTokenTest {
   }
 
   private static JoinToken token() throws Exception {
-    return JoinToken.create(ca, NOW, JoinToken.DEFAULT_LIFETIME);
+    return JoinToken.create(ca, NOW, JoinToken.DEFAULT_LIFETIME, OptionalInt.empty());
   }
 
   @Test

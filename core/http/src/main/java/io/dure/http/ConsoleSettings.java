@@ -78,9 +78,4 @@ public record ConsoleSettings(
     hosts = List.copyOf(hosts);
     publicUrls = List.copyOf(publicUrls);
   }
-
-  /** Creates settings without a proxy, TLS or login. */
-  public ConsoleSettings(Endpoint address, int fallbackPorts, Write write, List<String> hosts) {
-    this(address, fallbackPorts, write, hosts, List.of(), Optional.empty(), Optional.empty());
-  }
 }

@@ -15,6 +15,7 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,7 +35,10 @@ class HttpGatewayTest {
   @BeforeEach
   void open() throws IOException {
     var address = new Endpoint("127.0.0.1", 0);
-    gateway = HttpGateway.open(new ConsoleSettings(address, 0, Write.LOCAL, List.of()));
+    gateway =
+        HttpGateway.open(
+            new ConsoleSettings(
+                address, 0, Write.LOCAL, List.of(), List.of(), Optional.empty(), Optional.empty()));
     gateway.onProbe(
         "/health/",
         (_, query) -> Response.text(query.path().equals("/health/live") ? 200 : 404, "probe"));

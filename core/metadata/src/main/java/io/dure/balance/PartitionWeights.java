@@ -5,24 +5,6 @@ import io.dure.model.BalanceOutlook;
 
 /** The sizes and traffic of partitions. Unknown values are 0. */
 public interface PartitionWeights {
-  PartitionWeights UNKNOWN =
-      new PartitionWeights() {
-        @Override
-        public long bytes(PartitionId partition) {
-          return 0;
-        }
-
-        @Override
-        public BalanceOutlook.Rates rates(PartitionId partition, int replicas) {
-          return BalanceOutlook.Rates.NONE;
-        }
-
-        @Override
-        public boolean keepsLeader(PartitionId partition) {
-          return false;
-        }
-      };
-
   /** Returns the size of one replica on disk. */
   long bytes(PartitionId partition);
 

@@ -119,11 +119,6 @@ public final class Controller {
     }
   }
 
-  /** Creates a controller without a limit on the memory of the metadata. */
-  public Controller(NodeId self, ControllerSettings settings) {
-    this(self, settings, MemoryBudgets.ofHeap(Long.MAX_VALUE));
-  }
-
   public Controller(NodeId self, ControllerSettings settings, MemoryBudgets budgets) {
     this.admission = new MetadataAdmission(budgets);
     this.self = self;

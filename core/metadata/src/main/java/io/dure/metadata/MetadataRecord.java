@@ -93,16 +93,6 @@ public sealed interface MetadataRecord {
     public BrokerRegistered {
       features = List.copyOf(features);
     }
-
-    /** Creates a version 0 record. */
-    public BrokerRegistered(
-        NodeId node,
-        UUID process,
-        Incarnation incarnation,
-        Endpoint endpoint,
-        Optional<String> rack) {
-      this(node, process, incarnation, endpoint, rack, List.of(), false, false);
-    }
   }
 
   /** The broker is down or unreachable, and does not lead any partition until it is live again. */

@@ -163,17 +163,7 @@ public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
         List<String> fields,
         Optional<Long> untilMs,
         @Tag(0) Optional<String> where,
-        @Tag(1) Optional<Types> types) {
-      public static final Conditions NONE =
-          new Conditions(
-              List.of(),
-              Optional.empty(),
-              List.of(),
-              List.of(),
-              Optional.empty(),
-              Optional.empty(),
-              Optional.empty());
-    }
+        @Tag(1) Optional<Types> types) {}
   }
 
   /** Requests the exact content of one record from its leader. */

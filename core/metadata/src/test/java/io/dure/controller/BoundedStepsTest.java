@@ -7,6 +7,7 @@ import io.dure.config.TopicKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.api.ControllerSettings;
+import io.dure.memory.MemoryBudgets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -151,7 +152,7 @@ class BoundedStepsTest {
   void newControllerHoldsEventsUntilItHasIndexedTheImage() {
     cluster.create("t.1", 3_000, 3);
     cluster.create("u.1", 1, 3);
-    cluster.controller = new Controller(node(1), SETTINGS);
+    cluster.controller = new Controller(node(1), SETTINGS, MemoryBudgets.ofHeap(Long.MAX_VALUE));
     cluster.stepOnce(
         new ControllerEvent.Activated(
             ++cluster.controllerEpoch,

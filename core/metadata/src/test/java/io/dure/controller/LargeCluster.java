@@ -10,6 +10,7 @@ import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.ControllerEffect;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.api.ControllerSettings;
+import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
@@ -90,7 +91,7 @@ final class LargeCluster {
   }
 
   void takeOver(int node) {
-    controller = new Controller(NodeId.of(node), settings);
+    controller = new Controller(NodeId.of(node), settings, MemoryBudgets.ofHeap(Long.MAX_VALUE));
     step(
         new ControllerEvent.Activated(
             ++controllerEpoch, image, Set.of(NodeId.of(node)), new UUID(7, 7), nowMs));

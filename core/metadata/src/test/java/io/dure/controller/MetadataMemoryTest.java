@@ -119,7 +119,8 @@ class MetadataMemoryTest {
             .toList();
 
     CommandResult result =
-        cluster.execute(new Command.ChangeMirror(new MirrorChange.FollowTopics(mirror, 0, topics)));
+        cluster.execute(
+            new Command.ChangeMirror(new MirrorChange.FollowTopics(mirror, 0, topics), false));
 
     assertThat(result.toString()).contains("increase the heap size");
     assertThat(MetadataSize.of(cluster.image)).isBetween(LIMIT * 3L / 4, LIMIT * 7L / 8);
@@ -127,14 +128,14 @@ class MetadataMemoryTest {
     assertRejected(createMirror(new UUID(4, 2), "new"));
     var failover =
         new MirrorChange.BeginSwitch(mirror, 0, true, Optional.empty(), false, List.of());
-    assertThat(cluster.execute(new Command.ChangeMirror(failover)))
+    assertThat(cluster.execute(new Command.ChangeMirror(failover, false)))
         .isInstanceOf(CommandResult.MirrorChanged.class);
   }
 
   private static Command createMirror(UUID id, String name) {
     var source = new MirrorSource("127.0.0.1:1", Map.of("ssl.keystore.key", "k".repeat(1_000)));
     return new Command.ChangeMirror(
-        new MirrorChange.Create(id, name, "source", source, MirrorOptions.DEFAULTS));
+        new MirrorChange.Create(id, name, "source", source, MirrorOptions.DEFAULTS), false);
   }
 
   @Test

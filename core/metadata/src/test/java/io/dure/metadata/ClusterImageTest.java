@@ -35,7 +35,10 @@ class ClusterImageTest {
         new UUID(node.value(), incarnation),
         new Incarnation(incarnation),
         new Endpoint("127.0.0.1", 9092),
-        Optional.empty());
+        Optional.empty(),
+        List.of(),
+        false,
+        false);
   }
 
   private static TopicId id(long value) {

@@ -1,7 +1,5 @@
 package io.dure.schema;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.dure.schema.SchemaId.HeaderLookup;
 import io.dure.schema.SchemaId.RecordPart;
 import org.jspecify.annotations.Nullable;
@@ -15,16 +13,7 @@ public interface SchemaDecoder {
   SchemaDecoder NONE = (_, _, _, _) -> new Plain();
 
   /** The result of decoding a key or a value. */
-  sealed interface Result {
-    /** Returns the bytes that a filter sees: the decoded text, or otherwise the given bytes. */
-    default byte @Nullable [] searchable(byte @Nullable [] raw) {
-      return switch (this) {
-        case Decoded decoded -> decoded.text().getBytes(UTF_8);
-        case Interpreted interpreted -> interpreted.json().getBytes(UTF_8);
-        case Plain _, Undecodable _, Mismatched _ -> raw;
-      };
-    }
-  }
+  sealed interface Result {}
 
   /** The data is null or has no schema ID. */
   record Plain() implements Result {}

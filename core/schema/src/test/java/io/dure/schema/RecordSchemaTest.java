@@ -100,7 +100,7 @@ class RecordSchemaTest {
   void filtersSeeAStringKeyWithoutQuotes() {
     byte[] key = data("AVRO", "\"string\"", hex("046162"));
 
-    assertThat(decoder.decode(key).searchable(key)).asString(UTF_8).isEqualTo("ab");
+    assertThat(((SchemaDecoder.Decoded) decoder.decode(key)).text()).isEqualTo("ab");
   }
 
   @Test

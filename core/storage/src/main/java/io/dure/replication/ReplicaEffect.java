@@ -21,11 +21,7 @@ public sealed interface ReplicaEffect {
    *
    * @param producers the producer state from the leader's ResetLog
    */
-  record Reset(long start, ByteBuffer producers) implements ReplicaEffect {
-    public Reset(long start) {
-      this(start, ReplicaMessage.NO_PRODUCERS);
-    }
-  }
+  record Reset(long start, ByteBuffer producers) implements ReplicaEffect {}
 
   /**
    * Append the batches that a leader sent, unchanged. The host then flushes without an explicit

@@ -47,7 +47,8 @@ class DiscardLogTest {
         .containsExactly(send(TWO, new ReplicaMessage.Follow(1)));
     assertThat(receive(replica, TWO, BEGIN))
         .containsExactly(send(TWO, new ReplicaMessage.Began(1, -1)));
-    assertThat(receive(replica, TWO, RESET)).contains(new ReplicaEffect.Reset(0));
+    assertThat(receive(replica, TWO, RESET))
+        .contains(new ReplicaEffect.Reset(0, ReplicaMessage.NO_PRODUCERS));
   }
 
   @Test

@@ -203,7 +203,7 @@ class FollowingTest {
         .doesNotHaveAnyElementsOfTypes(ReplicaEffect.Truncate.class);
     assertThat(receive(replica, TWO, new ReplicaMessage.ResetLog(3, 70)))
         .containsExactly(
-            new ReplicaEffect.Reset(70),
+            new ReplicaEffect.Reset(70, ReplicaMessage.NO_PRODUCERS),
             send(TWO, new ReplicaMessage.Began(3, 70)),
             new ReplicaEffect.Committed(70));
     assertThat(flushed(replica, 1, 70)).contains(persist(3, 3));
@@ -217,7 +217,7 @@ class FollowingTest {
     assertThat(receive(replica, TWO, new ReplicaMessage.Begin(3, late)))
         .containsExactly(persist(3, 2), send(TWO, new ReplicaMessage.Began(3, 49)));
     assertThat(receive(replica, TWO, new ReplicaMessage.ResetLog(3, 50)))
-        .contains(new ReplicaEffect.Reset(50));
+        .contains(new ReplicaEffect.Reset(50, ReplicaMessage.NO_PRODUCERS));
   }
 
   @Test
@@ -282,7 +282,7 @@ class FollowingTest {
       assertThat(receive(replica, TWO, new ReplicaMessage.Begin(1, leaderLog)))
           .contains(send(TWO, new ReplicaMessage.Began(1, -1)));
       assertThat(receive(replica, TWO, new ReplicaMessage.ResetLog(1, 0)))
-          .contains(new ReplicaEffect.Reset(0))
+          .contains(new ReplicaEffect.Reset(0, ReplicaMessage.NO_PRODUCERS))
           .contains(new ReplicaEffect.Committed(0));
       assertThat(replica.highWatermark()).isZero();
     }

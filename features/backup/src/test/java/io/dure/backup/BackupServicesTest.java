@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.TestSettings;
+import io.dure.broker.BrokerParts;
 import io.dure.broker.FakeCluster;
-import io.dure.broker.request.BrokerSettings;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.TopicImage;
 import java.util.Optional;
@@ -25,7 +25,7 @@ class BackupServicesTest {
             cluster,
             null,
             TestSettings.DISABLED,
-            BrokerSettings.DEFAULT,
+            BrokerParts.SETTINGS,
             null,
             null,
             null,

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Clock;
 import io.dure.base.NodeId;
-import io.dure.broker.request.ClientAddresses;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import org.junit.jupiter.api.Test;
@@ -32,7 +31,7 @@ class IsolatedBrokerTest {
       client.awaitServing();
       client.controller();
       NodeId last = new NodeId(survivor);
-      var seen = new NodeCluster(last, cluster.node(last), CLOCK, ClientAddresses.SINGLE_LISTENER);
+      var seen = new NodeCluster(last, cluster.node(last), CLOCK, BrokerParts.SINGLE_LISTENER);
       assertThat(seen.controller()).isPresent();
 
       cluster.voters().stream().filter(node -> !node.equals(last)).forEach(cluster::kill);

@@ -5,9 +5,9 @@ import io.dure.base.DiskException;
 import io.dure.base.Endpoint;
 import io.dure.base.Modified;
 import io.dure.base.NodeId;
+import io.dure.broker.BrokerParts;
 import io.dure.broker.NodeCluster;
 import io.dure.broker.StartupSettings;
-import io.dure.broker.request.ClientAddresses;
 import io.dure.codec.MalformedData;
 import io.dure.config.GroupKeys;
 import io.dure.config.StorageKeys;
@@ -460,7 +460,7 @@ public final class SimNode {
 
   /** Returns the view of the node that the Kafka API handlers use. */
   public NodeCluster cluster() {
-    return new NodeCluster(id, node, clock, ClientAddresses.SINGLE_LISTENER);
+    return new NodeCluster(id, node, clock, BrokerParts.SINGLE_LISTENER);
   }
 
   public SimLoop loop() {

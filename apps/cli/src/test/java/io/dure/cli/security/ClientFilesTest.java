@@ -37,7 +37,8 @@ class ClientFilesTest {
         user,
         password,
         trusted,
-        true);
+        true,
+        false);
   }
 
   private void write(ClientFiles files, ClientLogin login) throws Exception {

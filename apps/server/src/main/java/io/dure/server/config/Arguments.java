@@ -106,10 +106,6 @@ public final class Arguments {
     return text.toString();
   }
 
-  static Map<String, String> settings(List<String> args) throws ConfigException {
-    return settings(args, Map.of());
-  }
-
   /**
    * @param variables the environment variables, which are used only with {@code --env}
    */

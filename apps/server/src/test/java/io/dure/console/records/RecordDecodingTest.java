@@ -34,6 +34,16 @@ import org.junit.jupiter.api.Timeout;
 /** Tests that a leader shows and searches decoded records, within its time limit. */
 @Timeout(60)
 class RecordDecodingTest {
+  private static final Conditions NO_CONDITIONS =
+      new Conditions(
+          List.of(),
+          Optional.empty(),
+          List.of(),
+          List.of(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
+
   private static final int KNOWN = 1;
   private static final int SLOW = 2;
   private static final int UNKNOWN = 3;
@@ -138,7 +148,7 @@ class RecordDecodingTest {
   void undecodableValueIsListedWithItsReasonAndReportedByASearch() {
     appendFramed(UNKNOWN, 6);
 
-    Search.Response listed = complete(Conditions.NONE);
+    Search.Response listed = complete(NO_CONDITIONS);
 
     assertThat(listed.parts().getFirst().found().getFirst().json())
         .contains("\"valueSchema\":3,\"valueSchemaError\":\"no such schema\"");

@@ -26,6 +26,16 @@ import org.junit.jupiter.api.Test;
 
 /** The console reads and decodes records within its budget. */
 class RecordSearchMemoryTest {
+  private static final Conditions NO_CONDITIONS =
+      new Conditions(
+          List.of(),
+          Optional.empty(),
+          List.of(),
+          List.of(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
+
   private static final int LIMIT = 1_000_000;
 
   private final FakeNode node = new FakeNode();
@@ -47,7 +57,7 @@ class RecordSearchMemoryTest {
   private PartitionPage page(SchemaDecoder decoder, Part part) {
     var query = new Records("orders", new From.Earliest(), 500, "", List.of(part));
     return new RecordSearch(new InProcessRecords(node, decoder))
-        .page(FakeNode.topicId("orders"), query, Conditions.NONE)
+        .page(FakeNode.topicId("orders"), query, NO_CONDITIONS)
         .orElseThrow()
         .parts()
         .getFirst();

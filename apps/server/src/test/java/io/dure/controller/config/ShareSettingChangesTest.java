@@ -13,6 +13,7 @@ import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.CommandResult.Result;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.api.ControllerSettings;
+import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.ConfigResource;
 import io.dure.security.Author;
 import io.dure.security.Authorizer;
@@ -96,7 +97,8 @@ class ShareSettingChangesTest {
         new Controller(
             new NodeId(1),
             ControllerSettings.DEFAULTS.withAuthorizer(
-                Optional.of(new Authorizer(Set.of(), false))));
+                Optional.of(new Authorizer(Set.of(), false))),
+            MemoryBudgets.ofHeap(Long.MAX_VALUE));
     cluster.step(
         new ControllerEvent.Activated(
             ++cluster.controllerEpoch,

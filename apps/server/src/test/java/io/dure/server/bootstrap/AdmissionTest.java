@@ -85,7 +85,14 @@ class AdmissionTest {
     PeerHello replacement = claim.withHistory(DataDirectoryHistory.NONE.with(claim.process()));
     var registration =
         new MetadataRecord.BrokerRegistered(
-            claim.node(), new UUID(8, 4), new Incarnation(2), claim.endpoint(), Optional.empty());
+            claim.node(),
+            new UUID(8, 4),
+            new Incarnation(2),
+            claim.endpoint(),
+            Optional.empty(),
+            List.of(),
+            false,
+            false);
     ClusterImage registered = FOUNDED.apply(List.of(registration), 2);
 
     assertThat(rejection(FOUNDED, claim)).isEmpty();

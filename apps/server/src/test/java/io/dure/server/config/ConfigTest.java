@@ -220,7 +220,7 @@ class ConfigTest {
   }
 
   private static Config config(String... args) throws ConfigException {
-    Map<String, String> settings = Arguments.settings(List.of(args));
+    Map<String, String> settings = Arguments.settings(List.of(args), Map.of());
     return Config.of(settings);
   }
 }

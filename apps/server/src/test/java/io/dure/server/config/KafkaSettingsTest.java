@@ -149,6 +149,6 @@ class KafkaSettingsTest {
 
   private static Config file(String name) throws ConfigException {
     String path = FILES.resolve(name + ".properties").toString();
-    return Config.of(Arguments.settings(List.of("--config", path)));
+    return Config.of(Arguments.settings(List.of("--config", path), Map.of()));
   }
 }

@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +38,7 @@ class SecureSettingsTest {
       throws ConfigException {
     var all = new ArrayList<>(List.of("--data", data.toString()));
     all.addAll(List.of(flags));
-    return SecureSettings.complete(Arguments.settings(all), variables);
+    return SecureSettings.complete(Arguments.settings(all, Map.of()), variables);
   }
 
   private Config config(String... flags) throws ConfigException {
@@ -50,7 +51,9 @@ class SecureSettingsTest {
 
   private static String token() throws Exception {
     Instant now = Instant.now();
-    return JoinToken.create(ClusterCa.create(now), now, JoinToken.DEFAULT_LIFETIME).text();
+    return JoinToken.create(
+            ClusterCa.create(now), now, JoinToken.DEFAULT_LIFETIME, OptionalInt.empty())
+        .text();
   }
 
   @Test

@@ -28,7 +28,7 @@ class SecuritySettingsTest {
 
   private static Config file(String name) throws ConfigException {
     String path = FILES.resolve(name + ".properties").toString();
-    return Config.of(Arguments.settings(List.of("--config", path)));
+    return Config.of(Arguments.settings(List.of("--config", path), Map.of()));
   }
 
   /** Builds a configuration from alternating keys and values. */

@@ -40,7 +40,7 @@ class SizingTest {
   void kafkaSampleFileUsesTheWholeMachine() throws ConfigException {
     Map<String, String> sample =
         Arguments.settings(
-            List.of("--config", "src/test/resources/kafka-config/server.properties"));
+            List.of("--config", "src/test/resources/kafka-config/server.properties"), Map.of());
 
     Config large = Config.of(sample, LARGE);
     Sizing small = Config.of(sample, new Machine(2, 1L << 30)).sizing();

@@ -3,7 +3,6 @@ package io.dure.broker.coordinator;
 import io.dure.runtime.loop.Loop;
 import io.dure.txn.NamedPartition;
 import io.dure.wire.WireError;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -13,15 +12,6 @@ import java.util.function.Consumer;
  * before a partition accepts transactional records (KIP-890). May be called from any thread.
  */
 public interface TransactionVerifier {
-  /** Returns a verifier that fails every partition with COORDINATOR_NOT_AVAILABLE. */
-  static TransactionVerifier closed() {
-    return (_, _, _, parts, _, _, caller, done) -> {
-      Map<NamedPartition, WireError> errors = new HashMap<>();
-      parts.forEach(part -> errors.put(part, WireError.COORDINATOR_NOT_AVAILABLE));
-      caller.run(() -> done.accept(errors));
-    };
-  }
-
   /**
    * Verifies that the partitions belong to the producer's ongoing transaction or, if {@code add} is
    * set, adds them to it, starting a transaction if necessary.

@@ -15,8 +15,4 @@ import java.util.function.LongSupplier;
  * @param growth limits the bytes by which they have enlarged batches that await their response
  */
 public record ValidationThreads(
-    Executor large, Executor oversized, LongSupplier nowNs, MemoryBudget growth) {
-  /** Runs each task on the calling thread, for tests and simulations. */
-  public static final ValidationThreads DIRECT =
-      new ValidationThreads(Runnable::run, Runnable::run, () -> 0, MemoryBudget.unlimited());
-}
+    Executor large, Executor oversized, LongSupplier nowNs, MemoryBudget growth) {}

@@ -10,9 +10,6 @@ import io.dure.base.Check;
  * @param sampleSeconds the length of each sample
  */
 public record QuotaWindow(int samples, int sampleSeconds) {
-  /** Kafka's default. */
-  public static final QuotaWindow DEFAULT = new QuotaWindow(11, 1);
-
   public QuotaWindow {
     Check.that(samples >= 1 && sampleSeconds >= 1, "the quota window must not be empty");
   }

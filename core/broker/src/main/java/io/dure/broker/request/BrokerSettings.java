@@ -39,14 +39,6 @@ public record BrokerSettings(
     public static final Backup NONE = new Backup(Optional.empty(), 0);
   }
 
-  /**
-   * Kafka's defaults, except that internal topics have 16 partitions instead of 50. This is enough
-   * to spread the load and makes startup faster.
-   */
-  public static final BrokerSettings DEFAULT =
-      new BrokerSettings(
-          true, OptionalInt.empty(), true, Map.of(), 55 << 20, false, 1_000, 16, 16, Backup.NONE);
-
   public BrokerSettings {
     staticDefaults = Map.copyOf(staticDefaults);
     Check.that(fetchMaxBytes >= 1_024, "fetch.max.bytes must be at least 1024");

@@ -6,9 +6,6 @@ import java.util.Optional;
 
 /** The broker addresses advertised to clients. Thread-safe. */
 public interface ClientAddresses {
-  /** Advertises a single address per broker to all clients. */
-  ClientAddresses SINGLE_LISTENER = (broker, _) -> Optional.of(broker.endpoint());
-
   /**
    * Returns the address of {@code broker} on the listener through which a client reached this node
    * at {@code arrivedAt}. Returns empty if the broker has no such listener or this node has not

@@ -4,18 +4,6 @@ import java.security.GeneralSecurityException;
 
 /** The key stores and trust stores of this broker's listeners. Thread-safe. */
 public interface TlsStores {
-  /** The implementation for a broker without TLS. */
-  TlsStores NONE =
-      new TlsStores() {
-        @Override
-        public boolean isCurrent(String key, String value) {
-          return false;
-        }
-
-        @Override
-        public void reload(String key) {}
-      };
-
   /**
    * Returns true if {@code key} is a store setting of a listener, such as {@code
    * listener.name.NAME.ssl.keystore.location}, and currently has this value.

@@ -24,12 +24,6 @@ public record StateHeader(
     int initialPartitions,
     List<TopicId> earlierTopics,
     boolean isCopy) {
-  /** Creates the header of a state that has not been transferred. */
-  public StateHeader(
-      Optional<Long> owner, long sequence, Optional<ShareSummary> summary, int initialPartitions) {
-    this(owner, sequence, summary, initialPartitions, List.of(), false);
-  }
-
   /** Returns whether the pages count. Otherwise, they remain from an interrupted change. */
   boolean hasPages() {
     return summary.isPresent() && (owner.isPresent() || isCopy);

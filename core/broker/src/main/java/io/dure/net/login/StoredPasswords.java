@@ -8,30 +8,6 @@ import java.util.UUID;
 
 /** The users whose credentials are stored in the cluster metadata. Thread-safe. */
 public interface StoredPasswords {
-  /** An instance without users. */
-  StoredPasswords NONE =
-      new StoredPasswords() {
-        @Override
-        public Optional<ScramCredential> of(ScramMechanism mechanism, String user) {
-          return Optional.empty();
-        }
-
-        @Override
-        public List<String> users() {
-          return List.of();
-        }
-
-        @Override
-        public Optional<UUID> clusterId() {
-          return Optional.empty();
-        }
-
-        @Override
-        public boolean isLoaded() {
-          return true;
-        }
-      };
-
   Optional<ScramCredential> of(ScramMechanism mechanism, String user);
 
   /** Returns the sorted names of all users that have a credential. */

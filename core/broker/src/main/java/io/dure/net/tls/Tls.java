@@ -94,11 +94,6 @@ public final class Tls {
     return new Tls(settings, forBrokers);
   }
 
-  /** Loads the certificates of the inter-broker listener. */
-  public static Tls of(TlsSettings settings) throws GeneralSecurityException {
-    return new Tls(settings, true);
-  }
-
   /** Returns whether unencrypted connections are also allowed. */
   public boolean allowsPlaintext() {
     return settings.allowPlaintext();

@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -94,7 +95,11 @@ class AdminApiTest {
   @Test
   void tokensAndCaChangesAreAuditedWithoutSecrets() throws GeneralSecurityException {
     var token =
-        JoinToken.create(ClusterCa.create(Instant.EPOCH), Instant.EPOCH, Duration.ofMinutes(45));
+        JoinToken.create(
+            ClusterCa.create(Instant.EPOCH),
+            Instant.EPOCH,
+            Duration.ofMinutes(45),
+            OptionalInt.empty());
     fixture.token = token.text();
 
     assertAllReturn(PRIVILEGED, WireError.NONE);
@@ -155,7 +160,7 @@ class AdminApiTest {
 
   @Test
   void unknownMemoryBudgetIsSkipped() {
-    var known = new MemoryUse(Budget.GROUPS, 100, 90, 7, 5);
+    var known = new MemoryUse(Budget.GROUPS, 100, 90, 7, 5, Optional.empty());
     var status =
         new NodeStatus(
             Map.of(),

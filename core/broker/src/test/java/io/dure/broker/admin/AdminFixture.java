@@ -6,6 +6,7 @@ import io.dure.balance.Reason;
 import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.broker.BrokerParts;
 import io.dure.broker.ControllerRequestHandler;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.FakePartitions;
@@ -97,7 +98,7 @@ public final class AdminFixture {
     var table = new Operations(cluster, cluster.audit, tokens.isPresent());
     new AdminApi(reports, tokens, authorities, Runnable::run).addTo(table);
     var backup = new BrokerSettings.Backup(Optional.of("file:///backup"), 5_000);
-    var settings = Modified.of(BrokerSettings.DEFAULT).with(BrokerSettings::backup, backup).get();
+    var settings = Modified.of(BrokerParts.SETTINGS).with(BrokerSettings::backup, backup).get();
     new DeletedTopicRequests(cluster, settings).addTo(table);
     return table;
   }

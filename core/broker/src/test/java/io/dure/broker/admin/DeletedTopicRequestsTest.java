@@ -114,7 +114,9 @@ class DeletedTopicRequestsTest {
   }
 
   private void beginBackup() {
-    var claim = new BackupClaim(1, new UUID(1, 1), List.of(), ChunkSeries.NONE, Set.of(), 0);
+    var claim =
+        new BackupClaim(
+            1, new UUID(1, 1), List.of(), ChunkSeries.NONE, Set.of(), 0, Optional.empty());
     cluster.write(new MetadataRecord.BackupClaimed(claim));
   }
 

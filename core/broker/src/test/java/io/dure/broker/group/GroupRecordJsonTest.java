@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.TopicId;
 import io.dure.group.GroupRecord;
+import io.dure.group.OffsetSlot;
 import io.dure.group.RecordCodec;
 import io.dure.group.StoredOffset;
 import io.dure.group.consumer.ConsumerRecord;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class GroupRecordJsonTest {
   private static final GroupRecord OFFSET =
       new GroupRecord.OffsetStored(
-          "g", "t", 1, new StoredOffset(8, 2, "m", 1_000, -1, TopicId.ZERO));
+          "g", "t", 1, new StoredOffset(8, 2, "m", 1_000, -1, TopicId.ZERO), OffsetSlot.OWN);
 
   private final GroupRecordText text =
       ServiceLoader.load(GroupRecordText.class).findFirst().orElseThrow();

@@ -2,13 +2,14 @@ package io.dure.broker.quota;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.broker.BrokerParts;
 import io.dure.broker.FakeLoop;
 import org.junit.jupiter.api.Test;
 
 class UsageTableTest {
   private final FakeLoop loop = new FakeLoop();
   private final UsageTable<Integer> table =
-      new UsageTable<>(QuotaWindow.DEFAULT, -1, loop::nowMs, loop);
+      new UsageTable<>(BrokerParts.QUOTA_WINDOW, -1, loop::nowMs, loop);
 
   @Test
   void idleClientsExpire() {

@@ -6,6 +6,7 @@ import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.broker.BrokerParts;
 import io.dure.broker.ControllerRequestHandler;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.FakeRng;
@@ -41,7 +42,7 @@ class MetadataHandlerTest {
 
   private final FakeCluster cluster = new FakeCluster();
   private final List<Runnable> background = new ArrayList<>();
-  private BrokerSettings settings = BrokerSettings.DEFAULT;
+  private BrokerSettings settings = BrokerParts.SETTINGS;
 
   private FakeReply<MetadataResponseData> send(MetadataRequestData request, int version) {
     var reply = new FakeReply<MetadataResponseData>(ApiKeys.METADATA, version);

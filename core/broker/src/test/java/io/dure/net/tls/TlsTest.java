@@ -27,7 +27,7 @@ class TlsTest {
   }
 
   private Tls tls() throws Exception {
-    return Tls.of(new TlsSettings(ca.settings("broker"), false));
+    return Tls.of(new TlsSettings(ca.settings("broker"), false), true);
   }
 
   private static long daysLeft(Tls tls) {
@@ -70,7 +70,7 @@ class TlsTest {
     Map<String, String> mixed = new HashMap<>(ca.settings("broker"));
     mixed.putAll(others.trusting());
 
-    assertThatThrownBy(() -> Tls.of(new TlsSettings(mixed, false)))
+    assertThatThrownBy(() -> Tls.of(new TlsSettings(mixed, false), true))
         .hasMessageContaining("unable to find valid certification path");
   }
 
@@ -117,12 +117,12 @@ class TlsTest {
             "ssl.truststore.certificates",
             Files.readString(ca.certificate()));
 
-    assertThat(daysLeft(Tls.of(new TlsSettings(inline, false)))).isEqualTo(2);
+    assertThat(daysLeft(Tls.of(new TlsSettings(inline, false), true))).isEqualTo(2);
   }
 
   @Test
   void tlsListenerRequiresCertificate() {
-    assertThatThrownBy(() -> Tls.of(new TlsSettings(ca.trusting(), false)))
+    assertThatThrownBy(() -> Tls.of(new TlsSettings(ca.trusting(), false), true))
         .hasMessageContaining("ssl.keystore.location");
   }
 
@@ -132,7 +132,7 @@ class TlsTest {
     Map<String, String> own = new HashMap<>(ca.settings("broker"));
     own.keySet().removeIf(key -> key.startsWith("ssl.truststore"));
 
-    assertThatThrownBy(() -> Tls.of(new TlsSettings(own, false)))
+    assertThatThrownBy(() -> Tls.of(new TlsSettings(own, false), true))
         .hasMessageContaining("ssl.truststore.location must be set");
   }
 }

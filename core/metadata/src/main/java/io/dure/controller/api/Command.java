@@ -67,11 +67,6 @@ public sealed interface Command {
       assignments = List.copyOf(assignments);
       configs = Map.copyOf(configs);
     }
-
-    /** Returns a topic with default settings, as used for auto-creation. */
-    public static NewTopic withDefaults(TopicId id, String name) {
-      return new NewTopic(id, name, -1, -1, List.of(), Map.of());
-    }
   }
 
   /** The replicas that a client assigns to one partition. */
@@ -287,11 +282,7 @@ public sealed interface Command {
   record ChangeJoinToken(JoinTokenEvent event, JoinTokenImage token, long wallMs)
       implements Command {}
 
-  record ChangeMirror(MirrorChange change, boolean validateOnly) implements Command {
-    public ChangeMirror(MirrorChange change) {
-      this(change, false);
-    }
-  }
+  record ChangeMirror(MirrorChange change, boolean validateOnly) implements Command {}
 
   record ChangeBackup(BackupChange change) implements Command {}
 

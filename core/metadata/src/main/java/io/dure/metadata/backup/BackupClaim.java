@@ -55,17 +55,6 @@ public record BackupClaim(
     }
   }
 
-  /** Creates a claim without a history. */
-  public BackupClaim(
-      long sequence,
-      UUID token,
-      List<UUID> earlier,
-      ChunkSeries firstSeries,
-      Set<String> addresses,
-      long wallMs) {
-    this(sequence, token, earlier, firstSeries, addresses, wallMs, Optional.empty());
-  }
-
   public boolean knows(UUID other) {
     return token.equals(other) || earlier.contains(other);
   }

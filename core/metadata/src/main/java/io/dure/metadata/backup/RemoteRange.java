@@ -126,20 +126,6 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
           next);
     }
 
-    public Span at(String otherUrl) {
-      return new Span(
-          otherUrl,
-          last,
-          from,
-          end,
-          estimatedBytes,
-          maxTimestampMs,
-          isRestored,
-          origins,
-          measured,
-          times);
-    }
-
     /** Returns this span as a restore point in the backup at this URL stores it. */
     public Span relativeTo(String pointUrl) {
       UnaryOperator<String> relative = it -> it.equals(pointUrl) ? "" : it;

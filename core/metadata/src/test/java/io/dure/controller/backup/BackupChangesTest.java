@@ -83,7 +83,9 @@ class BackupChangesTest {
 
   private static BackupChange claim(Optional<UUID> expected, UUID token) {
     return new BackupChange.Claim(
-        expected, new BackupClaim(1, token, List.of(), ChunkSeries.NONE, Set.of("host:1"), 0));
+        expected,
+        new BackupClaim(
+            1, token, List.of(), ChunkSeries.NONE, Set.of("host:1"), 0, Optional.empty()));
   }
 
   private static BackupClaim counting(long sequence, long stored, Optional<Integer> points) {

@@ -12,6 +12,7 @@ import io.dure.controller.api.Command;
 import io.dure.controller.api.ControllerEffect;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.api.ControllerSettings;
+import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
@@ -273,7 +274,11 @@ final class ElectionsUnderFaults {
     images.subList(committedBatches + 1, images.size()).clear();
     controllerEpoch++;
     responded.clear();
-    controller = new Controller(new NodeId(controllerNode), ControllerSettings.DEFAULTS);
+    controller =
+        new Controller(
+            new NodeId(controllerNode),
+            ControllerSettings.DEFAULTS,
+            MemoryBudgets.ofHeap(Long.MAX_VALUE));
     toController(
         new ControllerEvent.Activated(
             controllerEpoch, images.getLast(), Set.of(), new UUID(1, 2), nowMs));

@@ -11,6 +11,7 @@ import io.dure.controller.api.BalanceSettings;
 import io.dure.controller.api.ControllerEffect;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.api.ControllerSettings;
+import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataRecord;
@@ -28,7 +29,8 @@ class QuorumVoterPlannerTest {
       ControllerSettings.DEFAULTS.withBalance(
           BalanceSettings.DEFAULTS.withStaticSettings(false, 1_000, 1));
 
-  private final Controller controller = new Controller(new NodeId(1), SETTINGS);
+  private final Controller controller =
+      new Controller(new NodeId(1), SETTINGS, MemoryBudgets.ofHeap(Long.MAX_VALUE));
   private long nowMs = 5;
 
   private static NodeId node(int id) {
@@ -49,7 +51,10 @@ class QuorumVoterPlannerTest {
         new UUID(0, id),
         new Incarnation(id),
         new Endpoint("h", 9000 + id),
-        Optional.of(rack).filter(each -> !each.isEmpty()));
+        Optional.of(rack).filter(each -> !each.isEmpty()),
+        List.of(),
+        false,
+        false);
   }
 
   /** Activates the controller of a cluster with the given brokers. */

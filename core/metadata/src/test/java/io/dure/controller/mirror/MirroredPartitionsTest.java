@@ -111,7 +111,7 @@ class MirroredPartitionsTest {
   @Test
   void resumingDoesNotClearMissedCompaction() {
     mirror.stop("a", 0, CopyStop.Cause.COMPACTION_MISSED);
-    cluster.execute(new Command.ChangeMirror(mirror.recover(MirrorRecovery.RETRY, "a")));
+    cluster.execute(new Command.ChangeMirror(mirror.recover(MirrorRecovery.RETRY, "a"), false));
     assertThat(mirror.state("a", 0).stop()).isPresent();
   }
 

@@ -65,7 +65,7 @@ final class TestMirror {
 
   /** Applies a change, and verifies that its repetition succeeds without a record. */
   List<MirrorChange.Problem> accept(MirrorChange change) {
-    CommandResult result = execute(new Command.ChangeMirror(change));
+    CommandResult result = execute(new Command.ChangeMirror(change, false));
     assertThat(result).isInstanceOf(CommandResult.MirrorChanged.class);
     assertIgnored(change);
     return ((CommandResult.MirrorChanged) result).problems();
@@ -73,14 +73,14 @@ final class TestMirror {
 
   void assertIgnored(MirrorChange change) {
     int end = cluster.log.size();
-    assertThat(execute(new Command.ChangeMirror(change)))
+    assertThat(execute(new Command.ChangeMirror(change, false)))
         .isInstanceOf(CommandResult.MirrorChanged.class);
     assertThat(cluster.log).hasSize(end);
   }
 
   void assertRejected(MirrorChange change, String... texts) {
     int end = cluster.log.size();
-    CommandResult result = execute(new Command.ChangeMirror(change));
+    CommandResult result = execute(new Command.ChangeMirror(change, false));
     assertThat(result).isInstanceOf(CommandResult.Rejected.class).asString().contains(texts);
     assertThat(cluster.log).hasSize(end);
   }

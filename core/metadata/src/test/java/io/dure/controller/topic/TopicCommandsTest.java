@@ -94,9 +94,9 @@ class TopicCommandsTest {
 
   @Test
   void defaultsAreOnePartitionAndUpToThreeReplicas() {
-    cluster.create(Command.NewTopic.withDefaults(cluster.freshId(), "t"));
+    cluster.create(withDefaults(cluster.freshId(), "t"));
     TestCluster alone = TestCluster.of(1);
-    alone.create(Command.NewTopic.withDefaults(alone.freshId(), "t"));
+    alone.create(withDefaults(alone.freshId(), "t"));
 
     assertThat(cluster.topic("t").partitions()).hasSize(1);
     assertThat(cluster.partition("t", 0).replicas()).hasSize(3);
@@ -108,7 +108,7 @@ class TopicCommandsTest {
     TestCluster founded = TestCluster.ofFounders(1, 2, 3);
     founded.register(2);
 
-    founded.create(Command.NewTopic.withDefaults(founded.freshId(), "t"));
+    founded.create(withDefaults(founded.freshId(), "t"));
 
     assertThat(founded.partition("t", 0).replicas())
         .containsExactlyInAnyOrderElementsOf(nodes(1, 2, 3));
@@ -268,8 +268,7 @@ class TopicCommandsTest {
     CommandResult.TopicsCreated response =
         (CommandResult.TopicsCreated)
             cluster.execute(
-                new Command.CreateTopics(
-                    List.of(Command.NewTopic.withDefaults(cluster.freshId(), "t")), true));
+                new Command.CreateTopics(List.of(withDefaults(cluster.freshId(), "t")), true));
 
     assertThat(response.topics().getFirst().result().isDone()).isTrue();
     assertThat(response.topics().getFirst().replicationFactor()).isEqualTo(3);
@@ -283,9 +282,9 @@ class TopicCommandsTest {
             cluster.execute(
                 new Command.CreateTopics(
                     List.of(
-                        Command.NewTopic.withDefaults(cluster.freshId(), "t"),
-                        Command.NewTopic.withDefaults(cluster.freshId(), "u"),
-                        Command.NewTopic.withDefaults(cluster.freshId(), "t")),
+                        withDefaults(cluster.freshId(), "t"),
+                        withDefaults(cluster.freshId(), "u"),
+                        withDefaults(cluster.freshId(), "t")),
                     false));
 
     assertThat(response.topics())
@@ -295,8 +294,8 @@ class TopicCommandsTest {
 
   @Test
   void internalTopicsAreMarked() {
-    cluster.create(Command.NewTopic.withDefaults(cluster.freshId(), "__consumer_offsets"));
-    cluster.create(Command.NewTopic.withDefaults(cluster.freshId(), "__own"));
+    cluster.create(withDefaults(cluster.freshId(), "__consumer_offsets"));
+    cluster.create(withDefaults(cluster.freshId(), "__own"));
 
     assertThat(cluster.topic("__consumer_offsets").internal()).isTrue();
     assertThat(cluster.topic("__own").internal()).isFalse();
@@ -431,5 +430,9 @@ class TopicCommandsTest {
     cluster.create("t", 2, 3);
 
     assertThat(cluster.partition("t", 0).inSync()).isEqualTo(Set.copyOf(nodes(1, 2, 3)));
+  }
+
+  private static Command.NewTopic withDefaults(TopicId id, String name) {
+    return new Command.NewTopic(id, name, -1, -1, List.of(), Map.of());
   }
 }

@@ -80,13 +80,19 @@ class MetadataCodecTest {
               new UUID(3, 4),
               new Incarnation(1L << 40),
               new Endpoint("broker-1.example", 9092),
-              Optional.of("rack")),
+              Optional.of("rack"),
+              List.of(),
+              false,
+              false),
           new MetadataRecord.BrokerRegistered(
               new NodeId(0),
               new UUID(-1, -1),
               new Incarnation(0),
               new Endpoint("::1", 65_535),
-              Optional.empty()),
+              Optional.empty(),
+              List.of(),
+              false,
+              false),
           new MetadataRecord.BrokerRegistered(
               new NodeId(1),
               new UUID(3, 4),
@@ -174,7 +180,14 @@ class MetadataCodecTest {
           new MetadataRecord.MirrorRemoved("old"),
           new MetadataRecord.MirrorIdRetired(MIRROR),
           new MetadataRecord.BackupClaimed(
-              new BackupClaim(3, MIRROR, List.of(MIRROR), new ChunkSeries(7, 0), Set.of("a:1"), 5)),
+              new BackupClaim(
+                  3,
+                  MIRROR,
+                  List.of(MIRROR),
+                  new ChunkSeries(7, 0),
+                  Set.of("a:1"),
+                  5,
+                  Optional.empty())),
           new MetadataRecord.BackupPurgeChanged(TOPIC, true),
           new MetadataRecord.RestoreChanged(
               new RestoreImage(

@@ -9,6 +9,7 @@ import io.dure.base.NodeId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -63,7 +64,10 @@ class PeerLivenessTest {
               new UUID(1, id),
               incarnation,
               new Endpoint("host" + id, 9092),
-              Optional.empty()));
+              Optional.empty(),
+              List.of(),
+              false,
+              false));
       if (!live) {
         records.add(new MetadataRecord.BrokerFenced(new NodeId(id), incarnation));
       }

@@ -51,12 +51,7 @@ public record ChunkFooter(
    * @param records the number of their records; empty if release 0.2.0 has written to the series
    */
   public record SeriesState(
-      EpochHistory history, long purgedEnd, long bytes, @Tag(0) Optional<Long> records) {
-    /** Creates the state of a series whose number of records is unknown. */
-    public SeriesState(EpochHistory history, long purgedEnd, long bytes) {
-      this(history, purgedEnd, bytes, Optional.empty());
-    }
-  }
+      EpochHistory history, long purgedEnd, long bytes, @Tag(0) Optional<Long> records) {}
 
   ByteBuffer encode() {
     return Trailer.append(Schema.of(ChunkFooter.class).encode(this));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.dure.backup.core.SweepRules.Needs;
+import io.dure.base.Modified;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.metadata.MetadataRecord;
@@ -60,7 +61,8 @@ class SweepRulesTest {
 
   @Test
   void spanKeepsItsChunksWhateverItsUrlIs() {
-    RemoteRange moved = range(span(10, 20).at("file:///old"));
+    RemoteRange moved =
+        range(Modified.of(span(10, 20)).with(RemoteRange.Span::url, "file:///old").get());
 
     assertThat(SweepRules.unneeded(needs(point(20, 30, moved)), SMALL))
         .containsExactly(chunk(0, 10));

@@ -20,6 +20,7 @@ import io.dure.sim.SimRng;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /** Writes and reads the chunks of one series. */
@@ -74,7 +75,9 @@ public final class Chunks {
   }
 
   public Chunk upload(ChunkScan scan, EpochHistory history) {
-    var state = new ChunkFooter.SeriesState(history.truncateTo(scan.end()), 0, scan.batchBytes());
+    var state =
+        new ChunkFooter.SeriesState(
+            history.truncateTo(scan.end()), 0, scan.batchBytes(), Optional.empty());
     return scan.upload(bucket, PARTITION, SERIES, state, scan.end(), List.of(), 0);
   }
 
@@ -89,7 +92,7 @@ public final class Chunks {
       List<ByteBuffer> log, long from, long end, long lastStable, List<AbortedTxn> aborted) {
     EpochHistory history = historyOf(log).truncateTo(end);
     var scan = new ChunkScan(List.of(extent(log)), from, history, Integer.MAX_VALUE);
-    var state = new ChunkFooter.SeriesState(history, 0, scan.batchBytes());
+    var state = new ChunkFooter.SeriesState(history, 0, scan.batchBytes(), Optional.empty());
     return scan.upload(bucket, PARTITION, SERIES, state, lastStable, aborted, 0);
   }
 

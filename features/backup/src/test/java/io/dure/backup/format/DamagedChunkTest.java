@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -173,7 +174,7 @@ class DamagedChunkTest {
     }
     for (EpochHistory history :
         List.of(new EpochHistory(List.of(), 0, 4), valid.series().history().startAt(2))) {
-      var state = new ChunkFooter.SeriesState(history, 0, 0);
+      var state = new ChunkFooter.SeriesState(history, 0, 0, Optional.empty());
       footers.add(Modified.of(valid).with(ChunkFooter::series, state).get());
     }
     for (ChunkFooter footer : footers) {

@@ -12,8 +12,8 @@ import io.dure.backup.store.BackupSettings;
 import io.dure.backup.store.TestSettings;
 import io.dure.base.Clock;
 import io.dure.base.TopicId;
+import io.dure.broker.BrokerParts;
 import io.dure.broker.FakeCluster;
-import io.dure.broker.request.BrokerSettings;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.format.MetadataCodec;
@@ -86,7 +86,7 @@ class RestorePlanTest {
         };
     var services =
         new BackupServices(
-            cluster, null, backup, BrokerSettings.DEFAULT, null, null, null, clock, null, null);
+            cluster, null, backup, BrokerParts.SETTINGS, null, null, null, clock, null, null);
     var point =
         new RestorePoint(
             new BackupChange.Source("source", 0, false),

@@ -6,9 +6,9 @@ import io.dure.backup.host.BackupServices;
 import io.dure.backup.host.StoreTasks;
 import io.dure.backup.store.TestSettings;
 import io.dure.base.Clock;
+import io.dure.broker.BrokerParts;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.FakeLoop;
-import io.dure.broker.request.BrokerSettings;
 import io.dure.rpc.BackupRequest.DescribeSettings;
 import io.dure.runtime.peer.RequestHandlers;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ class SettingsReportTest implements Clock {
             new FakeCluster(),
             null,
             TestSettings.of(Map.of("backup.secret", "a long secret")),
-            BrokerSettings.DEFAULT,
+            BrokerParts.SETTINGS,
             null,
             tasks,
             null,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.broker.BrokerParts;
 import io.dure.broker.ControllerRequestHandler;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.FakePartitions;
@@ -79,7 +80,7 @@ class MirrorAdminRequestsTest {
   private final List<String> audited = cluster.audited;
   private final List<Consumer<SourceResult<SourceReport>>> runningChecks = new ArrayList<>();
   private SourceResult<String> identity = new SourceResult.Ok<>("source-id");
-  private MirrorAdminRequests requests = requests(BrokerSettings.DEFAULT);
+  private MirrorAdminRequests requests = requests(BrokerParts.SETTINGS);
 
   private Verification verification;
 

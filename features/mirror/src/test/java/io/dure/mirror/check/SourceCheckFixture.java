@@ -2,11 +2,11 @@ package io.dure.mirror.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.broker.BrokerParts;
 import io.dure.broker.ControllerRequestHandler;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.FakePartitions;
 import io.dure.broker.FakeRng;
-import io.dure.broker.request.BrokerSettings;
 import io.dure.controller.TestCluster;
 import io.dure.memory.MemoryBudgets;
 import io.dure.mirror.core.MirrorTiming;
@@ -87,7 +87,7 @@ abstract class SourceCheckFixture {
         cluster,
         new FakePartitions(),
         new Sources((_, _) -> link, cluster.loop, MirrorTiming.DEFAULTS),
-        BrokerSettings.DEFAULT,
+        BrokerParts.SETTINGS,
         nodeSettings,
         authorizer,
         MemoryBudgets.ofHeap(1L << 30),

@@ -7,11 +7,11 @@ import io.dure.base.Moment;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.broker.BrokerParts;
 import io.dure.broker.ControllerRequestHandler;
 import io.dure.broker.FakeLoop;
 import io.dure.broker.FakeRng;
 import io.dure.broker.group.CopyOffsetsHandler;
-import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
 import io.dure.controller.TestCluster;
 import io.dure.controller.api.Command;
@@ -23,6 +23,7 @@ import io.dure.group.GroupShard;
 import io.dure.group.OffsetKey;
 import io.dure.group.OffsetReader;
 import io.dure.group.StoredOffset;
+import io.dure.memory.MemoryBudget;
 import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
@@ -72,7 +73,7 @@ final class MirrorFixture implements Cluster, BrokerRequests {
   final FakeLoop loop = new FakeLoop();
   final FakeSource source = new FakeSource(loop);
   final TestCluster controller = TestCluster.of(1);
-  final GroupShard groups = new GroupShard(GroupSettings.DEFAULTS, SELF);
+  final GroupShard groups = new GroupShard(GroupSettings.DEFAULTS, SELF, MemoryBudget.unlimited());
   final List<TypedRequest<?>> sent = new ArrayList<>();
 
   /** The ends of the copies that are behind the source. */
@@ -108,7 +109,7 @@ final class MirrorFixture implements Cluster, BrokerRequests {
                 this,
                 null,
                 null,
-                BrokerSettings.DEFAULT,
+                BrokerParts.SETTINGS,
                 Map.of(),
                 authorizer,
                 MemoryBudgets.ofHeap(128 << 20),
@@ -199,7 +200,7 @@ final class MirrorFixture implements Cluster, BrokerRequests {
   }
 
   void change(MirrorChange change) {
-    assertThat(execute(new Command.ChangeMirror(change)))
+    assertThat(execute(new Command.ChangeMirror(change, false)))
         .isInstanceOf(CommandResult.MirrorChanged.class);
   }
 

@@ -39,7 +39,9 @@ class TieredSettingsTest {
   }
 
   private void startBackup() {
-    var claim = new BackupClaim(1, new UUID(1, 1), List.of(), ChunkSeries.NONE, Set.of(), 0);
+    var claim =
+        new BackupClaim(
+            1, new UUID(1, 1), List.of(), ChunkSeries.NONE, Set.of(), 0, Optional.empty());
     node.controller.configure(new MetadataRecord.BackupClaimed(claim));
   }
 

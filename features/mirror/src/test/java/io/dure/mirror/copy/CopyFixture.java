@@ -5,10 +5,10 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.RateLimit;
 import io.dure.base.TopicId;
+import io.dure.broker.BrokerParts;
 import io.dure.broker.ControllerRequestHandler;
 import io.dure.broker.FakeLoop;
 import io.dure.broker.FakeRng;
-import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Ids;
 import io.dure.controller.TestCluster;
@@ -240,7 +240,7 @@ final class CopyFixture implements CopiedLogs {
                 "leaderLog",
                 this::leaderLog)),
         new Sources((_, _) -> link, loop, MirrorTiming.DEFAULTS),
-        BrokerSettings.DEFAULT,
+        BrokerParts.SETTINGS,
         Map.of(),
         Optional.empty(),
         MemoryBudgets.ofHeap(128 << 20),
@@ -352,7 +352,7 @@ final class CopyFixture implements CopiedLogs {
   }
 
   private void change(MirrorChange change) {
-    execute(new Command.ChangeMirror(change));
+    execute(new Command.ChangeMirror(change, false));
   }
 
   private MirrorImage mirror() {

@@ -1,8 +1,8 @@
 package io.dure.share.api;
 
 import io.dure.base.PartitionId;
+import io.dure.broker.BrokerParts;
 import io.dure.broker.FakeCluster;
-import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.FakeReply;
 import io.dure.broker.request.Ids;
 import io.dure.broker.request.RequestContext;
@@ -52,7 +52,7 @@ abstract class ShareFetchFixture {
           (id, bytes) -> fetchedBytes.merge(id, bytes, Long::sum),
           new ShareDefaults(
               Map.of("group.share.max.share.sessions", Integer.toString(MAX_SESSIONS))),
-          BrokerSettings.DEFAULT,
+          BrokerParts.SETTINGS,
           memory,
           cluster.loop);
 

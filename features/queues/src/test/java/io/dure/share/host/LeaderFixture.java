@@ -4,11 +4,11 @@ import io.dure.base.Clock;
 import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.base.PartitionId;
+import io.dure.broker.BrokerParts;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.FakeLoop;
 import io.dure.broker.FakePartitions;
 import io.dure.broker.request.Allowance;
-import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Delegation;
 import io.dure.broker.request.InternalTopics;
 import io.dure.log.format.BatchBuilder;
@@ -241,7 +241,7 @@ final class LeaderFixture implements Clock {
             cluster,
             partitions,
             new ShareDefaults(Map.of()),
-            BrokerSettings.DEFAULT,
+            BrokerParts.SETTINGS,
             new Delegation(
                 _ -> Optional.of(Access.ALL), (_, _) -> Allowance.UNLIMITED, (_, _) -> {}),
             memory,

@@ -4,9 +4,9 @@ import io.dure.base.Clock;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.broker.BrokerParts;
 import io.dure.broker.NodeCluster;
 import io.dure.broker.coordinator.CoordinatorReply;
-import io.dure.broker.request.ClientAddresses;
 import io.dure.broker.request.InternalTopics;
 import io.dure.group.GroupCommand;
 import io.dure.group.GroupResponse;
@@ -55,7 +55,7 @@ final class GroupCluster {
     Clock clock = clock();
     var hosted =
         new GroupShards(
-            new NodeCluster(id, sim.node(), clock, ClientAddresses.SINGLE_LISTENER),
+            new NodeCluster(id, sim.node(), clock, BrokerParts.SINGLE_LISTENER),
             GroupSettings.DEFAULTS,
             sim.node().memory(),
             clock);

@@ -3,7 +3,9 @@ package io.dure.sim.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.backup.store.Workers.Lane;
+import io.dure.base.Modified;
 import io.dure.broker.request.InternalTopics;
+import io.dure.metadata.backup.RemoteRange;
 import io.dure.model.BackupHealth;
 import io.dure.sim.broker.Client;
 import java.util.List;
@@ -27,7 +29,7 @@ class CopyScenariosTest extends SweepScenario {
       objects().remove(urlOf("t", "2-4"));
     }
     request(
-        range().map(it -> it.at(OLD_URL)),
+        range().map(it -> Modified.of(it).with(RemoteRange.Span::url, OLD_URL).get()),
         site.image().partition(id()).orElseThrow().epoch(),
         Optional.empty());
   }

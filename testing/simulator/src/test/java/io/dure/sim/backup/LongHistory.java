@@ -113,7 +113,7 @@ final class LongHistory extends SweepScenario {
             site.store.objects().open(url),
             id,
             series,
-            new ChunkFooter.SeriesState(history, 0, 0),
+            new ChunkFooter.SeriesState(history, 0, 0, Optional.empty()),
             offset + 1,
             List.of(),
             0);

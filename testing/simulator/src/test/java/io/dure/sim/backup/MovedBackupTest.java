@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.backup.format.Keys;
 import io.dure.backup.store.Content;
 import io.dure.backup.store.Workers.Lane;
+import io.dure.base.Modified;
 import io.dure.controller.api.Command;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.model.RestoreOptions;
@@ -21,7 +22,10 @@ class MovedBackupTest extends SweepScenario {
 
   /** Leaves the spans as a change of {@code backup.url} does. */
   private void moveSpans() {
-    var spans = range().spans().stream().map(it -> it.at(OLD_URL)).toList();
+    var spans =
+        range().spans().stream()
+            .map(it -> Modified.of(it).with(RemoteRange.Span::url, OLD_URL).get())
+            .toList();
     set(new RemoteRange(0, spans, range().epochs()));
   }
 

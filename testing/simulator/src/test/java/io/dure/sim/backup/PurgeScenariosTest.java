@@ -3,6 +3,7 @@ package io.dure.sim.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.backup.format.Keys;
+import io.dure.base.Modified;
 import io.dure.base.TopicId;
 import io.dure.controller.api.Command;
 import io.dure.metadata.backup.RemoteRange;
@@ -73,7 +74,8 @@ class PurgeScenariosTest extends TierScenario {
   @Test
   void responseNamesMissingPointsAndTheLocationsOfOtherSpans() {
     createOffloaded();
-    RemoteRange moved = range().map(it -> it.at("file:///old"));
+    RemoteRange moved =
+        range().map(it -> Modified.of(it).with(RemoteRange.Span::url, "file:///old").get());
     request(moved, site.image().partition(id()).orElseThrow().epoch(), Optional.empty());
     long timeMs = site.point().point().timeMs();
     TopicId erased = erase();

@@ -411,7 +411,8 @@ class SeriesScenariosTest {
             own.earlier(),
             own.firstSeries(),
             Set.of("original:9092"),
-            own.wallMs());
+            own.wallMs(),
+            Optional.empty());
     site.admin.execute(
         new Command.ChangeBackup(new BackupChange.Claim(Optional.of(own.token()), elsewhere)));
 

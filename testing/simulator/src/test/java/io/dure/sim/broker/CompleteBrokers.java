@@ -12,17 +12,15 @@ import io.dure.broker.ApiHandlers;
 import io.dure.broker.BrokerAssembly;
 import io.dure.broker.BrokerEnvironment;
 import io.dure.broker.BrokerFeature;
+import io.dure.broker.BrokerParts;
 import io.dure.broker.BrokerServices;
 import io.dure.broker.NodeCluster;
 import io.dure.broker.admin.AdminFixture;
 import io.dure.broker.coordinator.Coordinators;
-import io.dure.broker.produce.ValidationThreads;
 import io.dure.broker.request.CertificateAuthorities;
-import io.dure.broker.request.ClientAddresses;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.FakeLoggers;
 import io.dure.broker.request.FakeVolume;
-import io.dure.broker.request.TlsStores;
 import io.dure.config.CoordinatorKeys;
 import io.dure.config.SecurityKeys;
 import io.dure.mirror.MirrorFeature;
@@ -150,9 +148,9 @@ public final class CompleteBrokers {
             () -> AdminFixture.STATUS,
             Optional.empty(),
             CertificateAuthorities.NONE,
-            TlsStores.NONE,
+            BrokerParts.NO_TLS_STORES,
             rng.split(),
-            ValidationThreads.DIRECT,
+            BrokerParts.DIRECT_VALIDATION,
             sim.loop(),
             Runnable::run);
     var assembly =
@@ -173,7 +171,7 @@ public final class CompleteBrokers {
         onStart(
             sim,
             NodeCluster.of(
-                sim.id(), sim.node(), sim.clock(), rng.split(), ClientAddresses.SINGLE_LISTENER)));
+                sim.id(), sim.node(), sim.clock(), rng.split(), BrokerParts.SINGLE_LISTENER)));
   }
 
   private List<BrokerFeature> features(SimNode sim, BrokerServices services, ApiHandlers handlers) {

@@ -7,8 +7,8 @@ import io.dure.base.DiskFile;
 import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.broker.BrokerParts;
 import io.dure.broker.NodeCluster;
-import io.dure.broker.request.ClientAddresses;
 import io.dure.config.CoordinatorKeys;
 import io.dure.config.StorageKeys;
 import io.dure.controller.api.Command;
@@ -102,11 +102,7 @@ final class SizedCluster {
     brokers.onStart(
         sim,
         NodeCluster.of(
-            sim.id(),
-            sim.node(),
-            sim.clock(),
-            cluster.rng().split(),
-            ClientAddresses.SINGLE_LISTENER));
+            sim.id(), sim.node(), sim.clock(), cluster.rng().split(), BrokerParts.SINGLE_LISTENER));
     steps.observe(sim, cluster.disk(sim.id()));
   }
 

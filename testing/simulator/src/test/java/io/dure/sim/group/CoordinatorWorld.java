@@ -14,6 +14,7 @@ import io.dure.group.GroupResponse;
 import io.dure.group.GroupSettings;
 import io.dure.group.GroupShard;
 import io.dure.group.consumer.Topics;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.sim.SimRng;
@@ -99,10 +100,13 @@ abstract class CoordinatorWorld<K extends Comparable<K>, M extends Client> {
               new UUID(0, node),
               new Incarnation(node),
               new Endpoint("127.0.0.1", 9000 + node),
-              Optional.of("rack" + node));
+              Optional.of("rack" + node),
+              List.of(),
+              false,
+              false);
       image = image.apply(List.of(registered), image.endOffset() + 1);
     }
-    shard = new GroupShard(settings, new NodeId(1));
+    shard = new GroupShard(settings, new NodeId(1), MemoryBudget.unlimited());
     enqueue(shard.resume(image, now()));
   }
 
@@ -393,7 +397,7 @@ abstract class CoordinatorWorld<K extends Comparable<K>, M extends Client> {
   }
 
   private GroupShard replayed() {
-    var copy = new GroupShard(settings, new NodeId(1));
+    var copy = new GroupShard(settings, new NodeId(1), MemoryBudget.unlimited());
     log.replayInto(copy);
     return copy;
   }

@@ -12,6 +12,7 @@ import io.dure.base.PartitionId;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.format.ImageSnapshot;
+import io.dure.model.BalanceOutlook;
 import io.dure.runtime.partition.NodeProbe;
 import io.dure.sim.Violation;
 import java.util.ArrayList;
@@ -30,6 +31,24 @@ import java.util.TreeMap;
  * committed records.
  */
 final class ConvergenceCheck {
+  private static final PartitionWeights NO_WEIGHTS =
+      new PartitionWeights() {
+        @Override
+        public long bytes(PartitionId partition) {
+          return 0;
+        }
+
+        @Override
+        public BalanceOutlook.Rates rates(PartitionId partition, int replicas) {
+          return BalanceOutlook.Rates.NONE;
+        }
+
+        @Override
+        public boolean keepsLeader(PartitionId partition) {
+          return false;
+        }
+      };
+
   private static final String MISSING = "wrong number of replicas for ";
   private static final String CHANGING = "reassignment is still in progress: ";
   private static final long TIMEOUT_MS = 20_000;
@@ -142,7 +161,7 @@ final class ConvergenceCheck {
     Map<NodeId, BrokerDuty> open = new TreeMap<>();
     world.nodes().forEach(node -> open.put(node, BrokerDuty.OPEN));
     return Planner.plan(
-        Layout.of(world.cluster().image(), open, PartitionWeights.UNKNOWN, 3, false),
+        Layout.of(world.cluster().image(), open, NO_WEIGHTS, 3, false),
         ImbalanceTolerance.DEFAULT,
         Integer.MAX_VALUE);
   }

@@ -3,8 +3,8 @@ package io.dure.sim.node;
 import io.dure.base.DiskException;
 import io.dure.base.Modified;
 import io.dure.base.NodeId;
+import io.dure.broker.BrokerParts;
 import io.dure.broker.NodeCluster;
-import io.dure.broker.request.ClientAddresses;
 import io.dure.config.Feature;
 import io.dure.controller.api.ControllerSettings;
 import io.dure.memory.Budget;
@@ -154,7 +154,7 @@ final class NodeProcesses {
     sim.node().onImage(_ -> world.restores().onImage(sim.node().completeImage()));
     var ids = new SimRng(sim.process().getMostSignificantBits());
     clusters.put(
-        node, NodeCluster.of(node, sim.node(), sim.clock(), ids, ClientAddresses.SINGLE_LISTENER));
+        node, NodeCluster.of(node, sim.node(), sim.clock(), ids, BrokerParts.SINGLE_LISTENER));
     world.observer().started(node);
     world.acls().started(incarnation, clusters.get(node));
     listener.onStart(sim, clusters.get(node));

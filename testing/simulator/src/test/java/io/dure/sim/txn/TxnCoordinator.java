@@ -2,6 +2,7 @@ package io.dure.sim.txn;
 
 import io.dure.coordinator.Decision;
 import io.dure.log.format.TxnMarker;
+import io.dure.memory.MemoryBudget;
 import io.dure.sim.SimRng;
 import io.dure.txn.MarkerRequest;
 import io.dure.txn.NamedPartition;
@@ -119,7 +120,9 @@ final class TxnCoordinator {
 
     private final int epoch;
     private final TxnShard shard =
-        new TxnShard(new TxnSettings(60_000, 100, 3_600_000_000L, 600_000, 100, 12, 100));
+        new TxnShard(
+            new TxnSettings(60_000, 100, 3_600_000_000L, 600_000, 100, 12, 100),
+            MemoryBudget.unlimited());
     private final Map<Long, Consumer<Optional<TxnResponse>>> pending = new HashMap<>();
     private final ArrayDeque<Deferred> deferred = new ArrayDeque<>();
     private boolean leads = true;

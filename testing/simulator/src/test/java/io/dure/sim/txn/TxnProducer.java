@@ -93,7 +93,8 @@ final class TxnProducer {
             transactionalId,
             (int) rng.between(200, 2_000),
             expected,
-            OptionalLong.of(world.freshProducerId())),
+            OptionalLong.of(world.freshProducerId()),
+            0),
         response -> {
           if (response.orElse(null) instanceof TxnResponse.ProducerResult given) {
             switch (given.error()) {
