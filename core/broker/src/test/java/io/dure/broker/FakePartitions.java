@@ -279,7 +279,7 @@ public class FakePartitions implements Partitions {
     Long end = ends.get(partition);
     if (end == null || failing.isPresent()) {
       WireError error = failing.orElse(WireError.NOT_LEADER_OR_FOLLOWER);
-      caller.execute(() -> done.accept(new LocateOutcome.Rejected(error, otherLeader())));
+      caller.execute(() -> done.accept(new LocateOutcome.Rejected(error)));
       return;
     }
     LocateOutcome found =

@@ -28,7 +28,9 @@ public interface ForwardedApi<Q extends ApiMessage, R extends ApiMessage> {
   /** Returns a response with the same error for every entry. */
   R rejected(Q request, WireError error, String reason);
 
-  int timeoutMs(Q request);
+  default int timeoutMs(Q request) {
+    return ControllerForwarder.MIN_WAIT_MS;
+  }
 
   /** Returns the permissions on resources. The table of operations checks those on the cluster. */
   default AccessRule<Q, R> accessRule() {

@@ -1,6 +1,5 @@
 package io.dure.broker.replica;
 
-import io.dure.broker.forward.ControllerForwarder;
 import io.dure.broker.forward.ForwardedApi;
 import io.dure.broker.request.ControllerErrors;
 import io.dure.broker.request.Ids;
@@ -49,11 +48,6 @@ public final class UnregisterBrokerApi
   public UnregisterBrokerResponseData rejected(
       UnregisterBrokerRequestData request, WireError error, String reason) {
     return new UnregisterBrokerResponseData().setErrorCode(error.code()).setErrorMessage(reason);
-  }
-
-  @Override
-  public int timeoutMs(UnregisterBrokerRequestData request) {
-    return ControllerForwarder.MIN_WAIT_MS;
   }
 
   @Override

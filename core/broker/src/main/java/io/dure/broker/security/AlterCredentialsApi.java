@@ -1,6 +1,5 @@
 package io.dure.broker.security;
 
-import io.dure.broker.forward.ControllerForwarder;
 import io.dure.broker.forward.ForwardedApi;
 import io.dure.broker.request.ControllerErrors;
 import io.dure.client.ScramKeys;
@@ -96,11 +95,6 @@ public final class AlterCredentialsApi
                         .setErrorCode(error.code())
                         .setErrorMessage(reason))
                 .toList());
-  }
-
-  @Override
-  public int timeoutMs(AlterUserScramCredentialsRequestData request) {
-    return ControllerForwarder.MIN_WAIT_MS;
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.dure.broker.security;
 
-import io.dure.broker.forward.ControllerForwarder;
 import io.dure.broker.forward.ForwardedApi;
 import io.dure.broker.request.ControllerErrors;
 import io.dure.controller.api.Command;
@@ -86,11 +85,6 @@ public final class AlterQuotasApi
             alterations(request).stream()
                 .map(each -> entry(each, error, Optional.of(reason)))
                 .toList());
-  }
-
-  @Override
-  public int timeoutMs(AlterClientQuotasRequestData request) {
-    return ControllerForwarder.MIN_WAIT_MS;
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.dure.broker.security;
 
-import io.dure.broker.forward.ControllerForwarder;
 import io.dure.broker.forward.ForwardedApi;
 import io.dure.broker.request.ControllerErrors;
 import io.dure.controller.api.Command;
@@ -60,11 +59,6 @@ public final class CreateAclsApi
       CreateAclsRequestData request, WireError error, String reason) {
     return new CreateAclsResponseData()
         .setResults(request.creations().stream().map(_ -> result(error, reason)).toList());
-  }
-
-  @Override
-  public int timeoutMs(CreateAclsRequestData request) {
-    return ControllerForwarder.MIN_WAIT_MS;
   }
 
   @Override

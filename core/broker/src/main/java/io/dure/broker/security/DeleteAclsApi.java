@@ -1,6 +1,5 @@
 package io.dure.broker.security;
 
-import io.dure.broker.forward.ControllerForwarder;
 import io.dure.broker.forward.ForwardedApi;
 import io.dure.broker.request.ControllerErrors;
 import io.dure.controller.api.Command;
@@ -108,11 +107,6 @@ public final class DeleteAclsApi
       DeleteAclsRequestData request, WireError error, String reason) {
     return new DeleteAclsResponseData()
         .setFilterResults(request.filters().stream().map(_ -> rejected(error, reason)).toList());
-  }
-
-  @Override
-  public int timeoutMs(DeleteAclsRequestData request) {
-    return ControllerForwarder.MIN_WAIT_MS;
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.dure.broker.txn;
 
-import io.dure.broker.forward.ControllerForwarder;
 import io.dure.broker.forward.ForwardedApi;
 import io.dure.broker.request.ControllerErrors;
 import io.dure.controller.api.Command;
@@ -41,11 +40,6 @@ public final class AllocateProducerIdsApi
   public AllocateProducerIdsResponseData rejected(
       AllocateProducerIdsRequestData request, WireError error, String reason) {
     return new AllocateProducerIdsResponseData().setErrorCode(error.code());
-  }
-
-  @Override
-  public int timeoutMs(AllocateProducerIdsRequestData request) {
-    return ControllerForwarder.MIN_WAIT_MS;
   }
 
   @Override

@@ -488,11 +488,7 @@ public final class PartitionRouter implements Partitions {
                     new OffsetLookup(
                             host, what, leaderEpoch, outcome -> Loop.reply(caller, done, outcome))
                         .run(),
-                () ->
-                    Loop.reply(
-                        caller,
-                        done,
-                        new LocateOutcome.Rejected(absent(partition), leaderOf(partition))));
+                () -> Loop.reply(caller, done, new LocateOutcome.Rejected(absent(partition))));
     ownerOf(partition).loop().runPaced(lookup);
   }
 

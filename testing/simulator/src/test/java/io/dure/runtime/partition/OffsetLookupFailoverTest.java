@@ -97,8 +97,7 @@ class OffsetLookupFailoverTest {
     assertThat(anyFound(responses)).isTrue();
     assertThat(responses)
         .extracting(Pending::get)
-        .doesNotContain(
-            new LocateOutcome.Rejected(WireError.OFFSET_NOT_AVAILABLE, Optional.empty()));
+        .doesNotContain(new LocateOutcome.Rejected(WireError.OFFSET_NOT_AVAILABLE));
   }
 
   @Test

@@ -14,7 +14,6 @@ import io.dure.sim.SimClient;
 import io.dure.sim.SimClient.Pending;
 import io.dure.sim.SimCluster;
 import io.dure.wire.WireError;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests that an isolated former leader does not report that a client's position does not exist. */
@@ -81,7 +80,7 @@ class StaleMetadataReadsTest {
   @Test
   void endOfNewerEpochIsNotAvailableAtStaleLeader() {
     assertThat(endOfEpoch(stale, currentEpoch))
-        .isEqualTo(new LocateOutcome.Rejected(WireError.OFFSET_NOT_AVAILABLE, Optional.empty()));
+        .isEqualTo(new LocateOutcome.Rejected(WireError.OFFSET_NOT_AVAILABLE));
   }
 
   /** Consumers validate their position before they fetch, even from a broker without a majority. */

@@ -406,7 +406,7 @@ public interface Partitions {
      */
     record Found(long offset, long timestampMs, int epoch) implements LocateOutcome {}
 
-    record Rejected(WireError error, Optional<Leadership> where) implements LocateOutcome {}
+    record Rejected(WireError error) implements LocateOutcome {}
   }
 
   /**

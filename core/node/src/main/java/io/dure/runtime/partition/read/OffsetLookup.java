@@ -119,8 +119,7 @@ public final class OffsetLookup {
 
   private Optional<LocateOutcome> attempt() {
     if (host.isClosed()) {
-      return Optional.of(
-          new LocateOutcome.Rejected(WireError.NOT_LEADER_OR_FOLLOWER, Optional.empty()));
+      return Optional.of(new LocateOutcome.Rejected(WireError.NOT_LEADER_OR_FOLLOWER));
     }
     try {
       Optional<LocateOutcome> outcome = host.groupCommitLog().loads().attempt(this::locateNow);
@@ -150,15 +149,14 @@ public final class OffsetLookup {
       boolean isFinal = e.isCorrupt() && host.log().repair().hasUnrepairable();
       return Optional.of(
           new LocateOutcome.Rejected(
-              isFinal ? WireError.CORRUPT_MESSAGE : WireError.KAFKA_STORAGE_ERROR,
-              Optional.empty()));
+              isFinal ? WireError.CORRUPT_MESSAGE : WireError.KAFKA_STORAGE_ERROR));
     }
   }
 
   private LocateOutcome locateNow() {
     Optional<WireError> rejection = PartitionReads.rejection(host, false, leaderEpoch);
     if (rejection.isPresent()) {
-      return new LocateOutcome.Rejected(rejection.get(), host.partition().leadershipElsewhere());
+      return new LocateOutcome.Rejected(rejection.get());
     }
     PartitionLog log = host.log();
     TieredLog tiers = TieredLog.of(host);
@@ -213,7 +211,7 @@ public final class OffsetLookup {
   }
 
   private static LocateOutcome notAvailable() {
-    return new LocateOutcome.Rejected(WireError.OFFSET_NOT_AVAILABLE, Optional.empty());
+    return new LocateOutcome.Rejected(WireError.OFFSET_NOT_AVAILABLE);
   }
 
   private static LocateOutcome found(ReplicaHost host, PartitionLog log, Optional<TimedOffset> at) {

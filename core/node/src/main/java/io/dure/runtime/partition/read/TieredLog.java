@@ -113,8 +113,7 @@ public record TieredLog(ReplicaHost host, RemoteRange range) {
       return;
     }
     EpochHistory history = history();
-    LocateOutcome failed =
-        new LocateOutcome.Rejected(WireError.KAFKA_STORAGE_ERROR, Optional.empty());
+    LocateOutcome failed = new LocateOutcome.Rejected(WireError.KAFKA_STORAGE_ERROR);
     remote()
         .find(
             host.id(),
