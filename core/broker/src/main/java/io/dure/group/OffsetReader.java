@@ -10,10 +10,4 @@ import java.util.Optional;
  * @param requireStable whether to return an error instead of an offset that an open transaction may
  *     change (KIP-447)
  */
-public record OffsetReader(Optional<String> memberId, int memberEpoch, boolean requireStable) {
-  /** A non-member that reads committed offsets even if a transaction may change them. */
-  public static final OffsetReader NON_MEMBER = new OffsetReader(Optional.empty(), -1, false);
-
-  /** A non-member that requires stable offsets. */
-  public static final OffsetReader STABLE = new OffsetReader(Optional.empty(), -1, true);
-}
+public record OffsetReader(Optional<String> memberId, int memberEpoch, boolean requireStable) {}

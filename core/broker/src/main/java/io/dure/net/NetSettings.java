@@ -98,8 +98,4 @@ public record NetSettings(
       int maxFrameBytes, long requestBytes, long idleMs, int maxConnections, long peerQueueBytes) {
     this(maxFrameBytes, requestBytes, idleMs, maxConnections, peerQueueBytes, -1);
   }
-
-  public static NetSettings defaults() {
-    return new NetSettings(100 << 20, 256L << 20, 600_000, 10_000, 32L << 20);
-  }
 }

@@ -7,6 +7,7 @@ import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.ClientAddresses;
 import io.dure.broker.request.TlsStores;
 import io.dure.memory.MemoryBudget;
+import io.dure.net.NetSettings;
 import io.dure.txn.NamedPartition;
 import io.dure.wire.WireError;
 import java.util.HashMap;
@@ -65,5 +66,9 @@ public final class BrokerParts {
       parts.forEach(part -> errors.put(part, WireError.COORDINATOR_NOT_AVAILABLE));
       caller.run(() -> done.accept(errors));
     };
+  }
+
+  public static NetSettings netSettings() {
+    return new NetSettings(100 << 20, 256L << 20, 600_000, 10_000, 32L << 20);
   }
 }

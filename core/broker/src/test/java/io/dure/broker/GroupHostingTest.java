@@ -17,7 +17,7 @@ import io.dure.group.GroupResponse;
 import io.dure.group.GroupSettings;
 import io.dure.group.MemberRef;
 import io.dure.group.OffsetKey;
-import io.dure.group.OffsetReader;
+import io.dure.group.OffsetReaders;
 import io.dure.group.Protocol;
 import io.dure.log.format.BatchFormat;
 import io.dure.memory.Budget;
@@ -92,7 +92,7 @@ class GroupHostingTest {
 
   private Optional<Long> fetched() {
     var coordinatorReply =
-        submit(new GroupCommand.FetchAllOffsets(GROUP, OffsetReader.NON_MEMBER)).getFirst();
+        submit(new GroupCommand.FetchAllOffsets(GROUP, OffsetReaders.NON_MEMBER)).getFirst();
     assertThat(coordinatorReply).isInstanceOf(CoordinatorReply.Answered.class);
     return ((CoordinatorReply.Answered<GroupResponse.Fetched>) coordinatorReply)
         .response().offsets().stream().map(o -> o.offset().orElseThrow().offset()).findFirst();
@@ -163,7 +163,7 @@ class GroupHostingTest {
 
     log.latestLeader = false;
     assertUnavailable(
-        submit(new GroupCommand.FetchAllOffsets(GROUP, OffsetReader.NON_MEMBER)),
+        submit(new GroupCommand.FetchAllOffsets(GROUP, OffsetReaders.NON_MEMBER)),
         WireError.NOT_COORDINATOR);
 
     log.latestLeader = true;
@@ -192,7 +192,7 @@ class GroupHostingTest {
     log.commitsImmediately = false;
 
     var committing = commit(7);
-    var fetching = submit(new GroupCommand.FetchAllOffsets(GROUP, OffsetReader.NON_MEMBER));
+    var fetching = submit(new GroupCommand.FetchAllOffsets(GROUP, OffsetReaders.NON_MEMBER));
     assertThat(committing).isEmpty();
     assertThat(fetching).isEmpty();
     log.commit();
@@ -214,7 +214,7 @@ class GroupHostingTest {
     groups.opened(partition, 6, log);
     var early = new ArrayList<CoordinatorReply<GroupResponse.Fetched>>();
     groups.submit(
-        0, new GroupCommand.FetchAllOffsets(GROUP, OffsetReader.NON_MEMBER), loop, early::add);
+        0, new GroupCommand.FetchAllOffsets(GROUP, OffsetReaders.NON_MEMBER), loop, early::add);
     loop.turn();
     assertUnavailable(early, WireError.COORDINATOR_LOAD_IN_PROGRESS);
     assertThat(fetched()).contains(4L);

@@ -86,7 +86,7 @@ class ConsumerGroupTest {
             Optional.empty(),
             Optional.empty(),
             "",
-            Optional.of(PartitionSet.of(T, owned))));
+            Optional.of(PartitionSets.of(T, owned))));
   }
 
   private HeartbeatResponse heartbeat(String member, int epoch) {

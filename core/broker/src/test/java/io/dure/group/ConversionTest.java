@@ -112,7 +112,7 @@ class ConversionTest {
     long ticket = join("");
     advanceTime(400);
     GroupResponse.Joined member = joined(ticket);
-    assertThat(sync(member, PartitionSet.of(T, 0, 1)).error()).isEqualTo(WireError.NONE);
+    assertThat(sync(member, PartitionSets.of(T, 0, 1)).error()).isEqualTo(WireError.NONE);
     return member;
   }
 
@@ -271,7 +271,7 @@ class ConversionTest {
     owningBoth.int32(1).string("t").int32(2).int32(0).int32(1);
     GroupResponse.Joined member =
         joined(join(stableMember().memberId(), Blob.of(owningBoth.toArray())));
-    assertThat(sync(member, PartitionSet.of(T, 0)).error()).isEqualTo(WireError.NONE);
+    assertThat(sync(member, PartitionSets.of(T, 0)).error()).isEqualTo(WireError.NONE);
 
     HeartbeatResponse response = consumerHeartbeat("new", 0);
 
@@ -286,7 +286,7 @@ class ConversionTest {
     GroupResponse.Joined leader = joined(ticket);
     assertThat(consumerHeartbeat("new", 0).error()).isEqualTo(WireError.NONE);
 
-    assertThat(sync(leader, PartitionSet.of(T, 0, 1)).error())
+    assertThat(sync(leader, PartitionSets.of(T, 0, 1)).error())
         .isEqualTo(WireError.REBALANCE_IN_PROGRESS);
     assertThat(joined(join(leader.memberId())).error()).isEqualTo(WireError.NONE);
   }
@@ -296,7 +296,7 @@ class ConversionTest {
     GroupResponse.Joined member = stableMember();
     int epoch = consumerHeartbeat("new", 0).memberEpoch();
     GroupResponse.Joined mixed = rejoin(member);
-    assertThat(consumerHeartbeat("new", epoch).assignment()).contains(PartitionSet.of(T, 1));
+    assertThat(consumerHeartbeat("new", epoch).assignment()).contains(PartitionSets.of(T, 1));
 
     assertThat(commit(mixed, new OffsetKey("t", T, 1))).isEqualTo(WireError.ILLEGAL_GENERATION);
     assertThat(commit(mixed, new OffsetKey("t", T, 0))).isEqualTo(WireError.NONE);

@@ -166,13 +166,13 @@ final class GroupShardFixture {
   }
 
   private GroupResponse offsets(GroupShard of, String group) {
-    return query(of, new GroupCommand.FetchAllOffsets(group, OffsetReader.STABLE));
+    return query(of, new GroupCommand.FetchAllOffsets(group, OffsetReaders.STABLE));
   }
 
   private Map<String, StoredOffset> committedOffsets(GroupShard of, String group) {
     var offsets = new TreeMap<String, StoredOffset>();
     ((GroupResponse.Fetched)
-            query(of, new GroupCommand.FetchAllOffsets(group, OffsetReader.NON_MEMBER)))
+            query(of, new GroupCommand.FetchAllOffsets(group, OffsetReaders.NON_MEMBER)))
         .offsets()
         .forEach(o ->
             offsets.put(o.key().topic() + "-" + o.key().partition(), o.offset().orElseThrow()));

@@ -92,7 +92,7 @@ class MigrationPolicyTest {
 
   private void stabilizeClassicMember(GroupShard shard) {
     stabilizeClassicMember(
-        shard, ConsumerProtocol.assignment(0, PartitionSet.of(T, 0), new Topics(IMAGE)));
+        shard, ConsumerProtocol.assignment(0, PartitionSets.of(T, 0), new Topics(IMAGE)));
   }
 
   private void stabilizeClassicMember(GroupShard shard, Blob all) {

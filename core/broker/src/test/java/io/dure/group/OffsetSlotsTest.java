@@ -117,7 +117,7 @@ class OffsetSlotsTest {
 
   /** Returns the offsets by storage name and partition. */
   private static Map<String, StoredOffset> offsets(GroupShard of) {
-    var query = new GroupCommand.FetchAllOffsets(GROUP, OffsetReader.NON_MEMBER);
+    var query = new GroupCommand.FetchAllOffsets(GROUP, OffsetReaders.NON_MEMBER);
     var fetched = (GroupResponse.Fetched) of.decide(1, query, NOW).replies().getFirst().response();
     Map<String, StoredOffset> offsets = new TreeMap<>();
     for (GroupResponse.FetchedOffset it : fetched.offsets()) {

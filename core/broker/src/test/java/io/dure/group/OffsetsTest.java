@@ -27,7 +27,7 @@ class OffsetsTest {
     return fixture
         .call(
             new GroupCommand.FetchOffsets(
-                GroupShardFixture.GROUP, OffsetReader.NON_MEMBER, List.of(key)))
+                GroupShardFixture.GROUP, OffsetReaders.NON_MEMBER, List.of(key)))
         .offsets()
         .getFirst()
         .offset()
@@ -159,7 +159,7 @@ class OffsetsTest {
             fixture
                 .call(
                     new GroupCommand.FetchAllOffsets(
-                        GroupShardFixture.GROUP, OffsetReader.NON_MEMBER))
+                        GroupShardFixture.GROUP, OffsetReaders.NON_MEMBER))
                 .offsets())
         .isEmpty();
   }
@@ -227,7 +227,7 @@ class OffsetsTest {
     StoredOffset stored =
         fixture
             .call(
-                new GroupCommand.FetchAllOffsets(GroupShardFixture.GROUP, OffsetReader.NON_MEMBER))
+                new GroupCommand.FetchAllOffsets(GroupShardFixture.GROUP, OffsetReaders.NON_MEMBER))
             .offsets()
             .getFirst()
             .offset()

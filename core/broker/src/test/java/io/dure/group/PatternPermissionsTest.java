@@ -100,7 +100,7 @@ class PatternPermissionsTest {
     int epoch = epochs.getOrDefault(member, 0);
     PartitionSet<TopicId> owned = PartitionSet.none();
     for (String topic : assigned.getOrDefault(member, Set.of())) {
-      owned = owned.plus(PartitionSet.of(image.topic(topic).orElseThrow().id(), 0));
+      owned = owned.plus(PartitionSets.of(image.topic(topic).orElseThrow().id(), 0));
     }
     boolean joins = epoch == 0;
     var request =

@@ -33,9 +33,9 @@ class StreamsHeartbeatTest {
   void reportedTaskMustBelongToTopology() {
     StreamThread a = shard.start("a");
 
-    a.tasks = PartitionSet.of(new TaskKey("9", TaskKey.Role.ACTIVE), 0);
+    a.tasks = PartitionSets.of(new TaskKey("9", TaskKey.Role.ACTIVE), 0);
     assertThat(a.send(a.epoch).toString()).contains("INVALID_REQUEST", "9 does not exist");
-    a.tasks = PartitionSet.of(ACTIVE, 4);
+    a.tasks = PartitionSets.of(ACTIVE, 4);
     assertThat(a.send(a.epoch).toString()).contains("INVALID_REQUEST", "Task 4");
   }
 

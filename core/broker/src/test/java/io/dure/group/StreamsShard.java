@@ -101,7 +101,7 @@ final class StreamsShard extends LimitedShard {
   /** Returns the group's committed offsets by partition. */
   Map<Integer, Long> offsets() {
     var all = new TreeMap<Integer, Long>();
-    call(new GroupCommand.FetchAllOffsets(GROUP, OffsetReader.NON_MEMBER))
+    call(new GroupCommand.FetchAllOffsets(GROUP, OffsetReaders.NON_MEMBER))
         .offsets()
         .forEach(it -> all.put(it.key().partition(), it.offset().orElseThrow().offset()));
     return all;

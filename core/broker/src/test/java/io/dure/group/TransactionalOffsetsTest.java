@@ -36,7 +36,7 @@ class TransactionalOffsetsTest {
   }
 
   private Optional<Long> offset(int partition) {
-    return fetched(partition, OffsetReader.NON_MEMBER).offset().map(StoredOffset::offset);
+    return fetched(partition, OffsetReaders.NON_MEMBER).offset().map(StoredOffset::offset);
   }
 
   private GroupResponse.FetchedOffset fetched(int partition, OffsetReader reader) {
@@ -128,21 +128,23 @@ class TransactionalOffsetsTest {
     commit(7, 0, 5);
     commit(7, 2, 6);
 
-    assertThat(fetched(0, OffsetReader.STABLE).error()).isEqualTo(WireError.UNSTABLE_OFFSET_COMMIT);
-    assertThat(fetched(0, OffsetReader.STABLE).offset()).isEmpty();
-    assertThat(fetched(1, OffsetReader.STABLE).offset().map(StoredOffset::offset)).contains(2L);
-    assertThat(fetched(2, OffsetReader.STABLE).error()).isEqualTo(WireError.UNSTABLE_OFFSET_COMMIT);
+    assertThat(fetched(0, OffsetReaders.STABLE).error())
+        .isEqualTo(WireError.UNSTABLE_OFFSET_COMMIT);
+    assertThat(fetched(0, OffsetReaders.STABLE).offset()).isEmpty();
+    assertThat(fetched(1, OffsetReaders.STABLE).offset().map(StoredOffset::offset)).contains(2L);
+    assertThat(fetched(2, OffsetReaders.STABLE).error())
+        .isEqualTo(WireError.UNSTABLE_OFFSET_COMMIT);
     assertThat(offset(0)).contains(1L);
     assertThat(
             fixture
                 .call(
-                    new GroupCommand.FetchAllOffsets(GroupShardFixture.GROUP, OffsetReader.STABLE))
+                    new GroupCommand.FetchAllOffsets(GroupShardFixture.GROUP, OffsetReaders.STABLE))
                 .offsets())
         .extracting(GroupResponse.FetchedOffset::error)
         .containsExactly(WireError.UNSTABLE_OFFSET_COMMIT, WireError.NONE);
 
     fixture.endTransaction(7, true);
-    assertThat(fetched(0, OffsetReader.STABLE).offset().map(StoredOffset::offset)).contains(5L);
+    assertThat(fetched(0, OffsetReaders.STABLE).offset().map(StoredOffset::offset)).contains(5L);
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.dure.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dure.broker.BrokerParts;
 import io.dure.client.KafkaExchange;
 import io.dure.codec.Schema;
 import io.dure.wire.AdminFrame;
@@ -44,7 +45,7 @@ class AdminConnectionTest {
 
   @Test
   void requestAboveSizeLimitClosesConnection() throws Exception {
-    try (var server = new ToyServer(1, 0, 1, NetSettings.defaults());
+    try (var server = new ToyServer(1, 0, 1, BrokerParts.netSettings());
         var socket = new Socket("127.0.0.1", server.port())) {
       server.open(new Echo());
       socket.setSoTimeout(10_000);

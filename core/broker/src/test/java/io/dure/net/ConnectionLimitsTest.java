@@ -3,6 +3,7 @@ package io.dure.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.dure.broker.BrokerParts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -20,7 +21,7 @@ class ConnectionLimitsTest {
   private static final InetAddress SECOND = InetAddress.ofLiteral("127.0.0.2");
 
   private static ToyServer server(int node) throws IOException {
-    var server = new ToyServer(node, 0, 1, NetSettings.defaults());
+    var server = new ToyServer(node, 0, 1, BrokerParts.netSettings());
     server.open(new ToyHandlers(server.port()));
     return server;
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Clock;
 import io.dure.base.NodeId;
+import io.dure.broker.BrokerParts;
 import io.dure.memory.MemoryBudgets;
 import io.dure.net.login.Accounts;
 import io.dure.net.login.Session;
@@ -136,7 +137,7 @@ class ConnectionLoginTest {
     var listener = new ListenerSecurity(Optional.empty(), Optional.of(logins), true);
     var inbound =
         new InboundConnections(
-            NetSettings.defaults(),
+            BrokerParts.netSettings(),
             MemoryBudgets.ofHeap(1 << 30),
             new TestClock(),
             new BrokerSecurity(listener, Optional.empty()),

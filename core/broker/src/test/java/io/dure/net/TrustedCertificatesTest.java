@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
+import io.dure.broker.BrokerParts;
 import io.dure.net.login.Accounts;
 import io.dure.net.login.Logins;
 import io.dure.net.tls.CertificateAuthority;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 @Tag("slow")
 class TrustedCertificatesTest {
-  private static final NetSettings SETTINGS = NetSettings.defaults();
+  private static final NetSettings SETTINGS = BrokerParts.netSettings();
 
   @TempDir private static Path directory;
   private static CertificateAuthority current;

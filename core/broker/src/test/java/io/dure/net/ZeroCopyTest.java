@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.dure.base.DiskFile;
+import io.dure.broker.BrokerParts;
 import io.dure.runtime.storage.FileDisk;
 import io.dure.wire.Request;
 import io.dure.wire.RequestSink;
@@ -45,7 +46,7 @@ class ZeroCopyTest {
     new Random(3).nextBytes(content);
     try (FileDisk disk = FileDisk.open(directory);
         DiskFile file = disk.open("f");
-        var server = new ToyServer(1, 0, 1, NetSettings.defaults());
+        var server = new ToyServer(1, 0, 1, BrokerParts.netSettings());
         var client = new RawClient(server.port())) {
       file.write(0, ByteBuffer.wrap(content));
       var fetches = new Fetches(file, bytes);
@@ -79,7 +80,7 @@ class ZeroCopyTest {
     try (FileDisk disk = FileDisk.open(directory);
         DiskFile file = disk.open("f");
         DiskFile other = disk.open("g");
-        var server = new ToyServer(1, 0, 1, NetSettings.defaults());
+        var server = new ToyServer(1, 0, 1, BrokerParts.netSettings());
         var client = new RawClient(server.port())) {
       file.write(0, ByteBuffer.wrap(content));
       other.write(0, ByteBuffer.wrap(content, 1, FILE_BYTES - 1));
@@ -113,7 +114,7 @@ class ZeroCopyTest {
   void truncatedFileClosesConnection(int bytes) throws Exception {
     try (FileDisk disk = FileDisk.open(directory);
         DiskFile file = disk.open("f");
-        var server = new ToyServer(1, 0, 1, NetSettings.defaults());
+        var server = new ToyServer(1, 0, 1, BrokerParts.netSettings());
         var client = new RawClient(server.port())) {
       file.write(0, ByteBuffer.allocate(2_000));
       server.open(new Fetches(file, bytes));
@@ -127,7 +128,7 @@ class ZeroCopyTest {
   void responsesForStalledClientAreLimited() throws Exception {
     try (FileDisk disk = FileDisk.open(directory);
         DiskFile file = disk.open("f");
-        var server = new ToyServer(1, 0, 1, NetSettings.defaults());
+        var server = new ToyServer(1, 0, 1, BrokerParts.netSettings());
         var client = new RawClient(server.port())) {
       file.write(0, ByteBuffer.allocate(FILE_BYTES));
       var fetches = new Fetches(file, 5_000_000);

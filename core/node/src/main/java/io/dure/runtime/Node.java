@@ -29,7 +29,6 @@ import io.dure.runtime.partition.LoopReplicas;
 import io.dure.runtime.partition.PartitionRouter;
 import io.dure.runtime.partition.api.PartitionMetrics;
 import io.dure.runtime.partition.api.Partitions;
-import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.runtime.peer.BrokerRequests;
 import io.dure.runtime.peer.PeerLiveness;
 import io.dure.runtime.peer.PeerMessage;
@@ -412,18 +411,6 @@ public final class Node {
   /** Collects the metrics of all partitions on this node. */
   public void collectMetrics(Executor caller, Consumer<PartitionMetrics> done) {
     partitions.collectMetrics(caller, done);
-  }
-
-  /**
-   * Returns a human-readable description of the local replica of a partition. Called only on the
-   * partition's event loop.
-   */
-  public String describe(PartitionId partition) {
-    return replicasByLoop
-        .get(PartitionRouter.loopOf(partition, replicasByLoop.size()))
-        .host(partition)
-        .map(ReplicaHost::toString)
-        .orElse("no replica of " + partition);
   }
 
   /** Visible for the simulator's invariant checks. */

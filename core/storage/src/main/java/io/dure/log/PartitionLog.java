@@ -519,15 +519,8 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   /**
-   * Starts a compaction of all cleanable segments, if any, for a log without other replicas. At
-   * most one compaction may run at a time.
-   */
-  public Optional<Compaction> beginCompaction(long committed, long wallMs) {
-    return beginCompaction(committed, wallMs, CompactionLimits.MAX, Long.MAX_VALUE);
-  }
-
-  /**
-   * Like {@link #beginCompaction(long, long)}, but within limits.
+   * Starts a compaction of the cleanable segments within the limits, if there are any. At most one
+   * compaction may run at a time.
    *
    * @param cleanedByOthers the lowest {@link #cleanedEnd} of the other replicas; tombstones and
    *     markers at or after this offset are retained

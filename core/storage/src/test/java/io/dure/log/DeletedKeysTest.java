@@ -184,7 +184,9 @@ class DeletedKeysTest {
 
   /** Returns a complete compaction whose new segments the log has not installed. */
   private Compaction withoutRewrites() {
-    Compaction compaction = log.beginCompaction(log.endOffset(), wallMs++).orElseThrow();
+    Compaction compaction =
+        log.beginCompaction(log.endOffset(), wallMs++, CompactionLimits.MAX, Long.MAX_VALUE)
+            .orElseThrow();
     while (!compaction.isDone()) {
       compaction.work();
       if (compaction.isReady()) {

@@ -7,6 +7,7 @@ import io.dure.base.Disk;
 import io.dure.base.DiskFile;
 import io.dure.base.Modified;
 import io.dure.log.compaction.Compaction;
+import io.dure.log.compaction.CompactionLimits;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.LogFixture;
 import io.dure.log.format.LogRecord;
@@ -87,7 +88,9 @@ class LogViewTest {
 
   private void compact() {
     log.producers().committedTo(log.endOffset());
-    Compaction compaction = log.beginCompaction(log.endOffset(), 1_000).orElseThrow();
+    Compaction compaction =
+        log.beginCompaction(log.endOffset(), 1_000, CompactionLimits.MAX, Long.MAX_VALUE)
+            .orElseThrow();
     while (!compaction.isDone()) {
       compaction.work();
       if (compaction.isReady()) {

@@ -79,7 +79,9 @@ class PurgeGuardTest {
     LogFixture.flush(log);
     LogFixture.flush(log);
 
-    assertThat(log.beginCompaction(1, 1_000).orElseThrow().end()).isEqualTo(1);
+    assertThat(
+            log.beginCompaction(1, 1_000, CompactionLimits.MAX, Long.MAX_VALUE).orElseThrow().end())
+        .isEqualTo(1);
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Modified;
 import io.dure.log.compaction.Compaction;
+import io.dure.log.compaction.CompactionLimits;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.LogFixture;
 import io.dure.log.format.LogRecord;
@@ -56,7 +57,8 @@ class SegmentRewriteTest {
 
   private void compact() {
     log.producers().committedTo(log.endOffset());
-    Compaction compaction = log.beginCompaction(log.endOffset(), 0).orElseThrow();
+    Compaction compaction =
+        log.beginCompaction(log.endOffset(), 0, CompactionLimits.MAX, Long.MAX_VALUE).orElseThrow();
     while (!compaction.isDone()) {
       compaction.work();
       if (compaction.isReady()) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Modified;
 import io.dure.log.compaction.Compaction;
+import io.dure.log.compaction.CompactionLimits;
 import io.dure.log.format.LogFixture;
 import io.dure.log.settings.CompactionSettings;
 import io.dure.log.settings.LogSettings;
@@ -104,10 +105,11 @@ class SegmentTimesTest {
   void compactionRespectsAndPreservesTheAgeOfAFile() {
     write(MISSING);
     writeSegment(MISSING);
-    assertThat(log.beginCompaction(2, wallMs)).isEmpty();
+    assertThat(log.beginCompaction(2, wallMs, CompactionLimits.MAX, Long.MAX_VALUE)).isEmpty();
 
     wallMs += LIMIT_MS + 1;
-    Compaction compaction = log.beginCompaction(2, wallMs).orElseThrow();
+    Compaction compaction =
+        log.beginCompaction(2, wallMs, CompactionLimits.MAX, Long.MAX_VALUE).orElseThrow();
     while (!compaction.isReady()) {
       compaction.work();
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Modified;
 import io.dure.log.compaction.Compaction;
+import io.dure.log.compaction.CompactionLimits;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.ControlBatch;
 import io.dure.log.format.LogFixture;
@@ -84,7 +85,8 @@ class TransactionCompactionTest {
     log.rollIfActive(log.endOffset());
     LogFixture.flush(log);
     log.producers().committedTo(log.endOffset());
-    Compaction compaction = log.beginCompaction(log.endOffset(), 1).orElseThrow();
+    Compaction compaction =
+        log.beginCompaction(log.endOffset(), 1, CompactionLimits.MAX, Long.MAX_VALUE).orElseThrow();
     while (!compaction.isDone()) {
       compaction.work();
       if (compaction.isReady()) {

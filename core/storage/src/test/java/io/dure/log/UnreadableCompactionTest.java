@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Modified;
 import io.dure.log.compaction.Compaction;
+import io.dure.log.compaction.CompactionLimits;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.ControlBatch;
 import io.dure.log.format.LogFixture;
@@ -34,7 +35,8 @@ class UnreadableCompactionTest {
     log.appendAsLeader(LogFixture.batch(2, 200_000, 4_000), 1, 0);
     LogFixture.flush(log);
     log.producers().committedTo(log.endOffset());
-    Compaction compaction = log.beginCompaction(log.endOffset(), 0).orElseThrow();
+    Compaction compaction =
+        log.beginCompaction(log.endOffset(), 0, CompactionLimits.MAX, Long.MAX_VALUE).orElseThrow();
     while (!compaction.isDone()) {
       compaction.work();
       if (compaction.isReady()) {

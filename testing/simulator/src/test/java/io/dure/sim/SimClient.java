@@ -8,6 +8,7 @@ import io.dure.controller.api.CommandResult;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.LogRecord;
 import io.dure.runtime.Node;
+import io.dure.runtime.partition.NodeProbe;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.Locate;
@@ -191,7 +192,10 @@ public final class SimClient {
   public String state(PartitionId partition) {
     var text = new StringBuilder();
     for (SimNode node : cluster.alive()) {
-      text.append('\n').append(node.id()).append(' ').append(node.node().describe(partition));
+      text.append('\n')
+          .append(node.id())
+          .append(' ')
+          .append(NodeProbe.describe(node.node(), partition));
       text.append('\n').append("   ").append(node.node().image().partition(partition));
       text.append('\n').append("   ").append(node.node().image().brokers());
       text.append('\n').append("   ").append(node.node().metadata());

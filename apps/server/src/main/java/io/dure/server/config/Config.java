@@ -30,7 +30,6 @@ public final class Config {
   private final Map<String, String> given;
   private final Map<String, Object> values;
   private final Map<String, String> topicDefaults;
-  private final List<String> ignoredKeys;
   private final List<String> notices;
   private final List<ListenerConfig> listeners;
   private final Optional<VoterConfig> voters;
@@ -55,7 +54,6 @@ public final class Config {
       Map<String, String> given,
       Map<String, Object> values,
       Map<String, String> topicDefaults,
-      List<String> ignoredKeys,
       List<String> notices,
       List<ListenerConfig> listeners,
       Optional<VoterConfig> voters,
@@ -66,7 +64,6 @@ public final class Config {
     this.topicDefaults = Map.copyOf(topicDefaults);
     this.given = Map.copyOf(given);
     this.values = Map.copyOf(values);
-    this.ignoredKeys = List.copyOf(ignoredKeys);
     this.notices = List.copyOf(notices);
   }
 
@@ -125,7 +122,6 @@ public final class Config {
     Settings.TOPIC_DEFAULTS.stream()
         .filter(setting -> hasEffect(setting, given))
         .forEach(setting -> rest.remove(setting.key()));
-    List<String> ignoredKeys = List.of();
     if (!asGiven.containsKey(NodeKeys.LISTENERS.key())) {
       AdvertisedAddress.unreachableByDefault(listeners.getFirst()).ifPresent(notices::add);
     }
@@ -136,12 +132,10 @@ public final class Config {
     }
     if (!rest.isEmpty()) {
       var unused = new UnusedSettings(rest, kafka.all());
-      ignoredKeys = unused.keys();
       unused.lines().forEach(line -> notices.add("ignoring settings that have no effect: " + line));
     }
     var config =
-        new Config(
-            given, values, topicDefaults(given), ignoredKeys, notices, listeners, voters, sizing);
+        new Config(given, values, topicDefaults(given), notices, listeners, voters, sizing);
     config.checkConsistency();
     return config;
   }
@@ -323,14 +317,6 @@ public final class Config {
    */
   public Map<String, String> topicDefaults() {
     return topicDefaults;
-  }
-
-  /**
-   * Returns the configured keys that have no effect: unsupported Kafka settings and mistyped names.
-   * Keys that are set to Kafka's default are omitted.
-   */
-  public List<String> ignoredKeys() {
-    return ignoredKeys;
   }
 
   /** Returns the warnings to log at startup about settings that have no effect. */

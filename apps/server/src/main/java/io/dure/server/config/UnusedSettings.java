@@ -84,7 +84,6 @@ final class UnusedSettings {
               "kafka.metrics.reporters", "metrics are served at /metrics on the console port"));
 
   private final KafkaSettings kafka = new KafkaSettings();
-  private final List<String> keys = new ArrayList<>();
   private final TreeMap<String, List<String>> byAdvice = new TreeMap<>();
 
   /**
@@ -102,7 +101,6 @@ final class UnusedSettings {
       if (protective.isRejected(key, setting.getValue())) {
         rejected.add(key);
       } else {
-        keys.add(key);
         byAdvice.computeIfAbsent(advice(key), _ -> new ArrayList<>()).add(key);
       }
     }
@@ -147,11 +145,6 @@ final class UnusedSettings {
     return similar(kafka, key)
         .map(name -> "unknown setting; did you mean " + name + "?")
         .orElse("unknown setting");
-  }
-
-  /** Returns the keys, sorted. */
-  List<String> keys() {
-    return keys;
   }
 
   /** Returns the lines to log. Keys with the same advice share a line. */

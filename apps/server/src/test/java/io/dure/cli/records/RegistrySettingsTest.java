@@ -8,6 +8,7 @@ import io.dure.pki.TestCertificates;
 import io.dure.schema.FakeRegistry;
 import io.dure.schema.SchemaDecoder;
 import io.dure.server.config.Config;
+import io.dure.server.config.IgnoredKeys;
 import io.dure.server.console.InProcessRecords;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -125,7 +126,7 @@ class RegistrySettingsTest {
       assertThat(decode(reader, registry)).containsPattern("(?i)subject alternative name|hostname");
       settings.put(PREFIX + "ssl.endpoint.identification.algorithm", "");
       assertThat(decode(reader, registry)).startsWith("Decoded");
-      assertThat(Config.of(settings).ignoredKeys()).isEmpty();
+      assertThat(IgnoredKeys.of(Config.of(settings))).isEmpty();
 
       setStore("truststore", file.resolveSibling("missing.p12"));
       assertThat(decode(reader, registry))

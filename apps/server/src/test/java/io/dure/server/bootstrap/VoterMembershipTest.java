@@ -9,6 +9,7 @@ import io.dure.config.ConfigException;
 import io.dure.net.login.Mechanism;
 import io.dure.server.config.Config;
 import io.dure.server.config.ControllerListenerSettings;
+import io.dure.server.config.IgnoredKeys;
 import io.dure.server.config.VoterConfig;
 import io.dure.server.config.VoterSettings;
 import io.dure.server.directory.MetaProperties;
@@ -135,7 +136,7 @@ class VoterMembershipTest {
                 "controller.quorum.voters", THREE));
 
     assertThat(config.listeners().getFirst().advertised()).contains(new Endpoint("h", 9094));
-    assertThat(config.ignoredKeys()).isEmpty();
+    assertThat(IgnoredKeys.of(config)).isEmpty();
   }
 
   @Test

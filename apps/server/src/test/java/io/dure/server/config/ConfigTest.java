@@ -36,7 +36,7 @@ class ConfigTest {
 
     assertThat(config.getOrDefault(NetworkKeys.CONNECTION_RATE.forListener("PLAINTEXT")))
         .isEqualTo(5);
-    assertThat(config.ignoredKeys()).containsExactly(other);
+    assertThat(IgnoredKeys.of(config)).containsExactly(other);
   }
 
   @Test
@@ -46,7 +46,7 @@ class ConfigTest {
     assertThat(config.get(NodeKeys.LISTENERS)).isEqualTo(new Endpoint("127.0.0.1", 9092));
     assertThat(config.get(NodeKeys.LOG_DIRS)).isEqualTo("dure-data");
     assertThat(config.isGiven(NodeKeys.NODE_ID)).isFalse();
-    assertThat(config.ignoredKeys()).isEmpty();
+    assertThat(IgnoredKeys.of(config)).isEmpty();
   }
 
   @Test
@@ -60,7 +60,7 @@ class ConfigTest {
     assertThat(config.get(CoordinatorKeys.CONSUMER_ASSIGNORS)).containsExactly("range", "uniform");
     assertThat(config().get(CoordinatorKeys.CONSUMER_ASSIGNORS))
         .containsExactly("uniform", "range");
-    assertThat(config.ignoredKeys()).isEmpty();
+    assertThat(IgnoredKeys.of(config)).isEmpty();
   }
 
   @Test
@@ -128,7 +128,7 @@ class ConfigTest {
                 "7",
                 "log.cleanup.policy",
                 "compact"));
-    assertThat(config.ignoredKeys()).isEmpty();
+    assertThat(IgnoredKeys.of(config)).isEmpty();
     assertThatThrownBy(() -> config("-c", "log.cleanup.policy=burn"))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("compact, delete");
@@ -147,7 +147,7 @@ class ConfigTest {
 
   @Test
   void unknownKeysAreAcceptedAndReported() throws ConfigException {
-    assertThat(config("-c", "log.cleaner.threads=2", "-c", "zookeeper.connect=x").ignoredKeys())
+    assertThat(IgnoredKeys.of(config("-c", "log.cleaner.threads=2", "-c", "zookeeper.connect=x")))
         .containsExactly("log.cleaner.threads", "zookeeper.connect");
   }
 

@@ -32,7 +32,7 @@ class GroupStartupSettingsTest {
 
     assertThat(given).containsAllEntriesOf(StreamsKeys.BROKER_KEYS.valuesOf(config::getOrDefault));
     assertThat(config.notices()).isEmpty();
-    assertThat(config.ignoredKeys()).isEmpty();
+    assertThat(IgnoredKeys.of(config)).isEmpty();
   }
 
   @Test

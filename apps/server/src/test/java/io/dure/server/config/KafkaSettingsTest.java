@@ -45,7 +45,7 @@ class KafkaSettingsTest {
         .anyMatch(line -> line.contains("offsets.topic.replication.factor"))
         .noneMatch(line -> line.contains("controller.")) // applied
         .noneMatch(line -> line.contains("num.io.threads")); // Kafka's default
-    for (String key : file("server").ignoredKeys()) {
+    for (String key : IgnoredKeys.of(file("server"))) {
       assertThat(notices).filteredOn(line -> line.contains(key)).as(key).hasSize(1);
     }
   }

@@ -128,7 +128,7 @@ class OperatorSettingsTest {
   void singleBrokerWithZooKeeperStarts(String lines) throws Exception {
     String common =
         " KAFKA_ZOOKEEPER_CONNECT=zk:2181/a,b KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:9092";
-    assertThat(config((lines + common).split(" ")).ignoredKeys()).contains("zookeeper.connect");
+    assertThat(IgnoredKeys.of(config((lines + common).split(" ")))).contains("zookeeper.connect");
   }
 
   // ---- data

@@ -61,7 +61,7 @@ class SecuritySettingsTest {
                     "ssl.endpoint.identification.algorithm", "",
                     "ssl.client.auth", "required"),
                 false));
-    assertThat(config.ignoredKeys()).noneMatch(key -> key.contains("ssl"));
+    assertThat(IgnoredKeys.of(config)).noneMatch(key -> key.contains("ssl"));
   }
 
   @Test
@@ -90,7 +90,7 @@ class SecuritySettingsTest {
     assertThat(clients.mechanisms()).containsExactly(Mechanism.SCRAM_SHA_512);
     assertThat(clients.maxSessionMs()).isEqualTo(3_600_000);
 
-    assertThat(config.ignoredKeys()).noneMatch(key -> key.matches(".*(sasl|ssl|reauth).*"));
+    assertThat(IgnoredKeys.of(config)).noneMatch(key -> key.matches(".*(sasl|ssl|reauth).*"));
     assertThat(config.voters().orElseThrow().listener())
         .hasToString("Optional[CONTROLLER:SASL_SSL]");
     assertThat(config.toString() + config.listeners()).doesNotContain("secret", "between-us");

@@ -75,7 +75,7 @@ class ShareStartupSettingsTest {
                 "group.share.enable", "true",
                 "group.coordinator.rebalance.protocols", "classic,consumer,share"));
 
-    assertThat(config.ignoredKeys())
+    assertThat(IgnoredKeys.of(config))
         .containsExactly(
             "group.coordinator.rebalance.protocols",
             "group.share.enable",

@@ -28,6 +28,7 @@ public interface ForwardedApi<Q extends ApiMessage, R extends ApiMessage> {
   /** Returns a response with the same error for every entry. */
   R rejected(Q request, WireError error, String reason);
 
+  /** Returns the timeout of the request, or the shortest wait if it has none. */
   default int timeoutMs(Q request) {
     return ControllerForwarder.MIN_WAIT_MS;
   }

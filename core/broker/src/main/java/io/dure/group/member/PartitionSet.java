@@ -31,14 +31,6 @@ public final class PartitionSet<K extends Comparable<K>> {
     return (PartitionSet<K>) NONE;
   }
 
-  public static <K extends Comparable<K>> PartitionSet<K> of(K key, int... partitions) {
-    var draft = new Builder<K>();
-    for (int partition : partitions) {
-      draft.add(key, partition);
-    }
-    return draft.build();
-  }
-
   /** A builder of {@link PartitionSet}. */
   public static final class Builder<K extends Comparable<K>> {
     private final TreeMap<K, BitSet> byKey = new TreeMap<>();

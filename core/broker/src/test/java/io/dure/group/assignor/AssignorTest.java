@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.dure.base.TopicId;
+import io.dure.group.PartitionSets;
 import io.dure.group.member.PartitionSet;
 import io.dure.sim.SimRng;
 import java.lang.management.ManagementFactory;
@@ -126,8 +127,8 @@ class AssignorTest {
             new Assignor.MemberSpec(
                 "y", Optional.empty(), Optional.of("r1"), Set.of(id), PartitionSet.none()));
     Map<String, PartitionSet<TopicId>> assignment = uniform.assign(members, topics);
-    assertThat(assignment).containsEntry("x", PartitionSet.of(id, 1, 3));
-    assertThat(assignment).containsEntry("y", PartitionSet.of(id, 0, 2));
+    assertThat(assignment).containsEntry("x", PartitionSets.of(id, 1, 3));
+    assertThat(assignment).containsEntry("y", PartitionSets.of(id, 0, 2));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.dure.group.consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.TopicId;
+import io.dure.group.PartitionSets;
 import io.dure.group.member.AssignmentEpochs;
 import io.dure.group.member.MemberAssignment;
 import io.dure.group.member.PartitionSet;
@@ -25,8 +26,8 @@ class MemberAssignmentCodecTest {
             5,
             4,
             MemberAssignment.Stage.UNREVOKED,
-            PartitionSet.of(T, 1),
-            PartitionSet.of(T, 2),
+            PartitionSets.of(T, 1),
+            PartitionSets.of(T, 2),
             new AssignmentEpochs.Builder<TopicId>().add(T, 1, 3).add(T, 2, 5).build());
     var record = new ConsumerRecord.AssignmentStored("g", "m", memberAssignment);
 
@@ -62,8 +63,8 @@ class MemberAssignmentCodecTest {
                     5,
                     4,
                     MemberAssignment.Stage.UNREVOKED,
-                    PartitionSet.of(T, 1),
+                    PartitionSets.of(T, 1),
                     PartitionSet.none(),
-                    AssignmentEpochs.since(5, PartitionSet.of(T, 1)))));
+                    AssignmentEpochs.since(5, PartitionSets.of(T, 1)))));
   }
 }

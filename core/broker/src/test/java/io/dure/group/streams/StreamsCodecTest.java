@@ -3,6 +3,7 @@ package io.dure.group.streams;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Endpoint;
+import io.dure.group.PartitionSets;
 import io.dure.group.member.AssignmentEpochs;
 import io.dure.group.member.MemberAssignment;
 import io.dure.group.member.MemberAssignment.Stage;
@@ -36,7 +37,7 @@ class StreamsCodecTest {
   private static final TaskKey ACTIVE = new TaskKey("0", Role.ACTIVE);
   private static final TaskKey STANDBY = new TaskKey("10", Role.STANDBY);
   private static final PartitionSet<TaskKey> TASKS =
-      PartitionSet.of(ACTIVE, 0, 300).plus(PartitionSet.of(STANDBY, 2));
+      PartitionSets.of(ACTIVE, 0, 300).plus(PartitionSets.of(STANDBY, 2));
   private static final ApiMessage ASSIGNMENT_KEY =
       new StreamsGroupCurrentMemberAssignmentKey().setGroupId(GROUP).setMemberId("m");
 
@@ -114,9 +115,9 @@ class StreamsCodecTest {
 
   @Test
   void assignmentsHaveKafkasFormatAndStateNumbers() {
-    PartitionSet<TaskKey> revoking = PartitionSet.of(ACTIVE, 1).plus(PartitionSet.of(STANDBY, 5));
+    PartitionSet<TaskKey> revoking = PartitionSets.of(ACTIVE, 1).plus(PartitionSets.of(STANDBY, 5));
     AssignmentEpochs<TaskKey> epochs =
-        AssignmentEpochs.since(3, PartitionSet.of(ACTIVE, 1, 300)).over(TASKS.plus(revoking), 5);
+        AssignmentEpochs.since(3, PartitionSets.of(ACTIVE, 1, 300)).over(TASKS.plus(revoking), 5);
     for (Stage stage : Stage.values()) {
       var assignment = new MemberAssignment<>(9, 8, stage, TASKS, revoking, epochs);
       assertSame(

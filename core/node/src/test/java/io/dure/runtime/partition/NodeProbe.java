@@ -179,4 +179,9 @@ public final class NodeProbe {
     return node.replicasByLoop().stream()
         .anyMatch(loopReplicas -> loopReplicas.failed().count() > 0);
   }
+
+  /** Returns a human-readable description of a node's replica of a partition. */
+  public static String describe(Node node, PartitionId partition) {
+    return host(node, partition).map(ReplicaHost::toString).orElse("no replica of " + partition);
+  }
 }

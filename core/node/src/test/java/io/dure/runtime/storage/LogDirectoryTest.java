@@ -8,6 +8,7 @@ import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.base.TopicId;
 import io.dure.log.PartitionLog;
+import io.dure.log.compaction.CompactionLimits;
 import io.dure.log.format.LogFixture;
 import io.dure.log.settings.LogSettings;
 import io.dure.sim.SimDisk;
@@ -61,7 +62,7 @@ class LogDirectoryTest {
     assertThat(log.abortedIn(0, 0)).isEmpty();
     assertThat(log.producersAtStart().remaining()).isZero();
     assertThat(log.retentionStartOffset(log.settings().retention(), 0, 0, 1_000)).isZero();
-    assertThat(log.beginCompaction(0, 1_000)).isEmpty();
+    assertThat(log.beginCompaction(0, 1_000, CompactionLimits.MAX, Long.MAX_VALUE)).isEmpty();
     log.repair().moveRecoveryPoint(true);
     assertThat(log.repair().scrub(0)).isEmpty();
     log.truncateTo(0);

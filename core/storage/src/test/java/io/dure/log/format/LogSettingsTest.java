@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.Modified;
 import io.dure.log.PartitionLog;
 import io.dure.log.compaction.Compaction;
+import io.dure.log.compaction.CompactionLimits;
 import io.dure.log.settings.CompactionSettings;
 import io.dure.log.settings.LogSettings;
 import io.dure.log.settings.Retention;
@@ -346,7 +347,8 @@ class LogSettingsTest {
   }
 
   private static void compact(PartitionLog log, long committed, long wallMs) {
-    Compaction running = log.beginCompaction(committed, wallMs).orElseThrow();
+    Compaction running =
+        log.beginCompaction(committed, wallMs, CompactionLimits.MAX, Long.MAX_VALUE).orElseThrow();
     while (!running.isDone()) {
       if (running.isReady()) {
         log.swap(running);

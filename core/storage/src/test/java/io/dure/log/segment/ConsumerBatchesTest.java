@@ -6,6 +6,7 @@ import io.dure.base.DiskFile;
 import io.dure.base.Modified;
 import io.dure.log.PartitionLog;
 import io.dure.log.compaction.Compaction;
+import io.dure.log.compaction.CompactionLimits;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.EmptyBatch;
 import io.dure.log.format.LogFixture;
@@ -142,7 +143,9 @@ class ConsumerBatchesTest {
       sequences[producer] += records;
     }
     LogFixture.flush(log);
-    Compaction running = log.beginCompaction(log.endOffset(), 10_000).orElseThrow();
+    Compaction running =
+        log.beginCompaction(log.endOffset(), 10_000, CompactionLimits.MAX, Long.MAX_VALUE)
+            .orElseThrow();
     while (!running.isDone()) {
       if (running.isReady()) {
         log.swap(running);

@@ -8,6 +8,7 @@ import io.dure.base.Modified;
 import io.dure.log.LogState;
 import io.dure.log.PartitionLog;
 import io.dure.log.compaction.Compaction;
+import io.dure.log.compaction.CompactionLimits;
 import io.dure.log.format.LogFixture;
 import io.dure.log.settings.CompactionSettings;
 import io.dure.log.settings.LogSettings;
@@ -101,7 +102,8 @@ class DeletedFilesTest {
   void compactedSegmentsAreClosed() {
     List<LogSlice> slices = fiveSegments();
 
-    Compaction running = log.beginCompaction(5, 1_000).orElseThrow();
+    Compaction running =
+        log.beginCompaction(5, 1_000, CompactionLimits.MAX, Long.MAX_VALUE).orElseThrow();
     while (!running.isDone()) {
       if (running.isReady()) {
         assertThat(log.swap(running)).isTrue();

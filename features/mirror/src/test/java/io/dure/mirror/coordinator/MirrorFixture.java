@@ -21,7 +21,7 @@ import io.dure.group.GroupResponse;
 import io.dure.group.GroupSettings;
 import io.dure.group.GroupShard;
 import io.dure.group.OffsetKey;
-import io.dure.group.OffsetReader;
+import io.dure.group.OffsetReaders;
 import io.dure.group.StoredOffset;
 import io.dure.memory.MemoryBudget;
 import io.dure.memory.MemoryBudgets;
@@ -323,7 +323,7 @@ final class MirrorFixture implements Cluster, BrokerRequests {
 
   Optional<StoredOffset> offset(String group, String topic) {
     return call(new GroupCommand.FetchOffsets(
-            group, OffsetReader.NON_MEMBER, List.of(OffsetKey.of(controller.topic(topic), 0))))
+            group, OffsetReaders.NON_MEMBER, List.of(OffsetKey.of(controller.topic(topic), 0))))
         .offsets()
         .getFirst()
         .offset();

@@ -10,7 +10,7 @@ import io.dure.group.GroupCommand.OffsetToCommit;
 import io.dure.group.GroupResponse;
 import io.dure.group.MemberRef;
 import io.dure.group.OffsetKey;
-import io.dure.group.OffsetReader;
+import io.dure.group.OffsetReaders;
 import io.dure.group.Protocol;
 import io.dure.sim.Seeds;
 import io.dure.sim.SimNode;
@@ -103,7 +103,7 @@ class GroupChaosTest {
 
   private long committed(GroupCluster cluster, String group) {
     return cluster
-        .submit(group, new GroupCommand.FetchAllOffsets(group, OffsetReader.NON_MEMBER))
+        .submit(group, new GroupCommand.FetchAllOffsets(group, OffsetReaders.NON_MEMBER))
         .offsets()
         .stream()
         .map(GroupResponse.FetchedOffset::offset)

@@ -11,7 +11,7 @@ import io.dure.group.GroupCommand.OffsetToCommit;
 import io.dure.group.GroupResponse.FetchedOffset;
 import io.dure.group.MemberRef;
 import io.dure.group.OffsetKey;
-import io.dure.group.OffsetReader;
+import io.dure.group.OffsetReaders;
 import io.dure.group.StoredOffset;
 import io.dure.log.format.TxnMarker;
 import io.dure.runtime.partition.api.Partitions.Preparation;
@@ -57,7 +57,7 @@ class RepeatedMarkerTest {
   }
 
   private FetchedOffset fetch() {
-    var command = new GroupCommand.FetchOffsets(GROUP, OffsetReader.NON_MEMBER, List.of(key));
+    var command = new GroupCommand.FetchOffsets(GROUP, OffsetReaders.NON_MEMBER, List.of(key));
     return cluster.submit(GROUP, command).offsets().getFirst();
   }
 

@@ -13,6 +13,7 @@ import io.dure.group.GroupResponse.FetchedOffset;
 import io.dure.group.MemberRef;
 import io.dure.group.OffsetKey;
 import io.dure.group.OffsetReader;
+import io.dure.group.OffsetReaders;
 import io.dure.group.RecordCodec;
 import io.dure.group.StoredOffset;
 import io.dure.log.format.LogRecord;
@@ -173,8 +174,8 @@ public final class TxnOffsetsSimulation {
         }
       }
       case 5 -> plainCommit();
-      case 6 -> fetch(OffsetReader.NON_MEMBER);
-      case 7 -> fetch(OffsetReader.STABLE);
+      case 6 -> fetch(OffsetReaders.NON_MEMBER);
+      case 7 -> fetch(OffsetReaders.STABLE);
       case 8 -> runAll(later);
       case 9 -> commitAsZombie(producer);
       default -> throw new AssertionError();
@@ -442,11 +443,11 @@ public final class TxnOffsetsSimulation {
         FetchedOffset fetched =
             cluster
                 .submit(
-                    group, new GroupCommand.FetchOffsets(group, OffsetReader.STABLE, List.of(key)))
+                    group, new GroupCommand.FetchOffsets(group, OffsetReaders.STABLE, List.of(key)))
                 .offsets()
                 .getFirst();
         check(fetched.error() == WireError.NONE, "offset is still unstable: " + place(group, key));
-        observed(fetched, OffsetReader.NON_MEMBER, Set.of());
+        observed(fetched, OffsetReaders.NON_MEMBER, Set.of());
         if (fetched.offset().isPresent()) {
           observed.put(partition, fetched.offset().get().offset());
         }

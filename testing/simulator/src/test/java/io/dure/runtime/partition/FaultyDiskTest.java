@@ -244,7 +244,7 @@ class FaultyDiskTest {
     assertThat(PartitionLog.open(disk, aside.getFirst(), LogSettings.DEFAULT).endOffset())
         .isEqualTo(committed.size());
     assertThat(NodeProbe.isComplete(cluster.node(HEALTHY))).isTrue();
-    assertThat(cluster.node(HEALTHY).describe(partitions.getFirst()))
+    assertThat(NodeProbe.describe(cluster.node(HEALTHY), partitions.getFirst()))
         .contains(" end " + kept + " ");
   }
 

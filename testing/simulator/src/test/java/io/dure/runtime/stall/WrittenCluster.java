@@ -3,6 +3,7 @@ package io.dure.runtime.stall;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.runtime.partition.NodeProbe;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
@@ -92,7 +93,7 @@ abstract class WrittenCluster {
         cluster.runUntil(
             sim.id() + " has caught up",
             200,
-            () -> sim.node().describe(partition).contains(" end " + end + " "));
+            () -> NodeProbe.describe(sim.node(), partition).contains(" end " + end + " "));
       }
     }
   }

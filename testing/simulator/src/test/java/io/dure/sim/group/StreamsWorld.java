@@ -6,7 +6,7 @@ import io.dure.group.GroupRecord;
 import io.dure.group.GroupResponse;
 import io.dure.group.GroupSettings;
 import io.dure.group.GroupShard;
-import io.dure.group.OffsetReader;
+import io.dure.group.OffsetReaders;
 import io.dure.group.member.MemberAssignment;
 import io.dure.group.member.PartitionSet;
 import io.dure.group.streams.MemberDetails;
@@ -289,7 +289,7 @@ final class StreamsWorld extends CoordinatorWorld<TaskKey, StreamThread> {
   @Override
   Object durableState(GroupShard of) {
     var all = new ArrayList<Object>();
-    all.add(query(of, new GroupCommand.FetchAllOffsets(GROUP, OffsetReader.STABLE)));
+    all.add(query(of, new GroupCommand.FetchAllOffsets(GROUP, OffsetReaders.STABLE)));
     described(of)
         .ifPresent(group -> {
           all.add(List.of(group.state(), group.epoch(), group.targetEpoch(), group.topology()));

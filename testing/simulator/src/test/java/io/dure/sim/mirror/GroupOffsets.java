@@ -6,7 +6,7 @@ import io.dure.group.GroupCommand;
 import io.dure.group.GroupResponse;
 import io.dure.group.MemberRef;
 import io.dure.group.OffsetKey;
-import io.dure.group.OffsetReader;
+import io.dure.group.OffsetReaders;
 import io.dure.group.StoredOffset;
 import io.dure.model.MirrorFinding.Code;
 import io.dure.sim.SimRng;
@@ -118,7 +118,7 @@ final class GroupOffsets {
   }
 
   private void read(SourceGroup group, Consumer<Map<PartitionId, StoredOffset>> done) {
-    var command = new GroupCommand.FetchAllOffsets(group.id, OffsetReader.NON_MEMBER);
+    var command = new GroupCommand.FetchAllOffsets(group.id, OffsetReaders.NON_MEMBER);
     long sentUs = source.scheduler.nowUs();
     brokers
         .coordinatorOf(group.id)

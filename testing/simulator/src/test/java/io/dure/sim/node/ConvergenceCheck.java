@@ -227,7 +227,8 @@ final class ConvergenceCheck {
     Map<NodeId, String> all = new TreeMap<>();
     world
         .nodes()
-        .forEach(node -> all.put(node, world.cluster().sim(node).node().describe(partition)));
+        .forEach(
+            node -> all.put(node, NodeProbe.describe(world.cluster().sim(node).node(), partition)));
     return all;
   }
 
