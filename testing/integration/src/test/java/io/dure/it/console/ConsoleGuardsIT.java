@@ -139,7 +139,7 @@ class ConsoleGuardsIT {
 
     assertThat(applySuggestions("reader"))
         .containsExactlyInAnyOrder(
-            "./dure acl add reader --read orders", "./dure acl add reader --group='@my $group'");
+            "./dure acl add reader --read orders", "./dure acl add reader --group '@my $group'");
 
     try (var consumer = consumer()) {
       await()
