@@ -73,7 +73,8 @@ export default async function ({page, broker: plain, startBroker, check, until, 
     await page.goto(broker.url + '/#/health');
     await shows('None is needed');
     filesWith(logs, 'lost-value').forEach((file) => fs.rmSync(file));
-    await broker.dure(['backup', 'create']);
+    const failure = await broker.dure(['backup', 'create']).then(() => '', (error) => error.message);
+    check('a point that needs a lost object is reported as a failure', failure.includes('the point lacks the offsets'));
     await shows('Consumers cannot read the offsets 0 to 0 of logs-0.');
     await shows('Consumers and restore points');
     await capture('damaged');

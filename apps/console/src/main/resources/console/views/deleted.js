@@ -112,11 +112,7 @@ export function openDeleted(main) {
                 ? t('deletedshown', {n: count(page.topics.length), all: count(page.total)})
                 : null,
             )
-          : h(
-              'p',
-              {class: 'empty'},
-              t(filter ? 'notopicmatch' : 'nodeletedtopics'),
-            ),
+          : h('p', {class: 'empty'}, t(filter ? 'notopicmatch' : 'nodeletedtopics')),
       );
       stale = false;
     } catch (failure) {
