@@ -361,7 +361,7 @@ public final class SimDisk implements Disk {
   @Override
   public long changeTimeNs(String name) {
     system.countOperation(name);
-    return ownerChanges + (names.inode(name).isRestored() ? 1 : 0);
+    return ownerChanges + (names.inode(name).isRestored() ? 1L : 0L);
   }
 
   /** Models only that a restored file differs from its original. */

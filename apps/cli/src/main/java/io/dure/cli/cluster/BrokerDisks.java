@@ -91,7 +91,8 @@ record BrokerDisks(Map<Integer, Observations.Disk> volumes, Map<Integer, List<St
   Optional<String> problem(int broker) {
     List<String> replicas = failed.getOrDefault(broker, List.of());
     if (!replicas.isEmpty()) {
-      return Optional.of("disk failure (" + Plural.count(replicas.size(), "replica") + " offline)");
+      return Optional.of(
+          "disk failure or lost data (" + Plural.count(replicas.size(), "replica") + " offline)");
     }
     return Optional.ofNullable(volumes.get(broker))
         .filter(Observations.Disk::low)

@@ -71,7 +71,7 @@ public final class LogReading {
     }
     Optional<LeaderLog> log = partitions.leaderLog(id);
     if (log.isEmpty()) {
-      end(Optional.of("The partition's leader has changed."));
+      end(Optional.of("The partition's leader has changed or is offline."));
       return;
     }
     boolean hasWaited = awaited.isPresent();
