@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,7 +45,8 @@ final class Compare implements Callable<Integer> {
       defaultValue = "dure,kafka",
       description =
           "Systems to compare (default: ${DEFAULT-VALUE}). replicated is Dure with"
-              + " durability=replicated; NAME=DIR is another Dure working tree.")
+              + " durability=replicated; kafka-fsync is Apache Kafka with flush.messages=1;"
+              + " NAME=DIR is another Dure working tree.")
   List<String> systems = List.of();
 
   @Option(
@@ -123,8 +124,8 @@ final class Compare implements Callable<Integer> {
       defaultValue = "8",
       description =
           "Initial warm-up in seconds per broker (default: ${DEFAULT-VALUE}). Each workload"
-              + " is then repeated until the JIT compilers use less than 5%% of the brokers' CPU"
-              + " time.")
+              + " is then repeated until its rate stops rising, and the JIT compilers use less than"
+              + " 5%% of the brokers' CPU time.")
   int warm = 8;
 
   @Option(
@@ -156,9 +157,6 @@ final class Compare implements Callable<Integer> {
       paramLabel = "SIZE",
       description = "Heap limit of Dure's brokers, such as 256m (default: 1 GiB, as Kafka's).")
   Optional<String> heap = Optional.empty();
-
-  @Option(names = "--flush", description = "Make Apache Kafka flush every record, as Dure does.")
-  boolean flush;
 
   @Option(
       names = "--flush-delay-ms",
@@ -199,6 +197,7 @@ final class Compare implements Callable<Integer> {
   private int turn;
 
   private static final String REPLICATED = "replicated";
+  private static final String KAFKA_FSYNC = "kafka-fsync";
 
   /** The results by measurement and system. Medians are computed at the end. */
   private final Map<String, Map<String, List<Map<String, Double>>>> results = new LinkedHashMap<>();
@@ -269,10 +268,11 @@ final class Compare implements Callable<Integer> {
 
   private Subject start(String system, int count, Optional<Tls> security) throws Exception {
     String name = system.contains("=") ? system.substring(0, system.indexOf('=')) : system;
-    var program = system.equals("kafka") ? Cluster.System.KAFKA : Cluster.System.DURE;
+    var program =
+        List.of("kafka", KAFKA_FSYNC).contains(system) ? Cluster.System.KAFKA : Cluster.System.DURE;
     String home =
         system.contains("=") ? system.substring(name.length() + 1) : System.getenv("DURE_HOME");
-    var cluster = new Cluster(program, count, dir, flush, security, home);
+    var cluster = new Cluster(program, count, dir, system.equals(KAFKA_FSYNC), security, home);
     if (system.equals(REPLICATED)) {
       cluster.with("-c", "durability=replicated");
     }
@@ -311,7 +311,7 @@ final class Compare implements Callable<Integer> {
       subject.cluster().clients().deleteTopic("warm-up");
       Leftovers.sync();
     }
-    if (volume.kind.isPresent()) {
+    if (volume.kind.isPresent() || what.contains("keys")) {
       measureFloor(subjects.getFirst());
     }
     for (Row row : wantedRows()) {
@@ -354,15 +354,12 @@ final class Compare implements Callable<Integer> {
       row.before().run(subject);
       Leftovers.sync();
     }
-    Map<Subject, Integer> repeated = new HashMap<>();
+    Map<Subject, WarmTurn> warmUps = new HashMap<>();
     for (int run = 0; run < runs; run++) {
       for (Subject subject : run % 2 == 0 ? subjects : subjects.reversed()) {
         boolean profiled = profiler.isPresent() && run == runs - 1;
-        BooleanSupplier mayRepeat =
-            () ->
-                repeated.merge(subject, 1, Integer::sum) <= warmTurns
-                    && Duration.ofNanos(System.nanoTime() - commandStartNs).toSeconds() < warmLimit;
-        record(subject, row.name(), warmTurn(subject, row, profiled, mayRepeat));
+        WarmTurn warmUp = warmUps.computeIfAbsent(subject, _ -> warmUp(subject, row));
+        record(subject, row.name(), warmTurn(subject, row, profiled, warmUp));
       }
     }
     for (Subject subject : subjects) {
@@ -370,16 +367,23 @@ final class Compare implements Callable<Integer> {
     }
   }
 
-  private Figures warmTurn(Subject subject, Row row, boolean profiled, BooleanSupplier mayRepeat)
+  private WarmTurn warmUp(Subject subject, Row row) {
+    var repeated = new AtomicInteger();
+    return new WarmTurn(
+        subject.name() + "  " + row.name(),
+        () ->
+            repeated.incrementAndGet() <= warmTurns
+                && Duration.ofNanos(System.nanoTime() - commandStartNs).toSeconds() < warmLimit);
+  }
+
+  private Figures warmTurn(Subject subject, Row row, boolean profiled, WarmTurn warmUp)
       throws Exception {
     if (!row.isSteady()) {
       return turn(subject, row, profiled);
     }
     List<Long> pids = subject.cluster().pids();
     Callable<Figures> turn = () -> turn(subject, row, profiled);
-    return brief
-        ? WarmTurn.measureOnce(pids, turn)
-        : WarmTurn.measure(subject.name() + "  " + row.name(), pids, turn, mayRepeat);
+    return brief ? WarmTurn.measureOnce(pids, turn) : warmUp.measure(pids, turn);
   }
 
   /** Runs one turn, then waits for deletions and writeback, which would affect the next turn. */

@@ -31,6 +31,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class MachineFloor {
   private static final String OVERWRITE = "direct write and fdatasync, 192 KiB, overwriting";
   private static final String APPEND = "direct write and fdatasync, 1 MiB, appending";
+  private static final String CACHED =
+      "write through the page cache and fdatasync, 256 MiB, appending";
   private static final String SPREAD =
       "direct write and fdatasync, 44 KiB, appending to 6 files at once";
   private static final String BUSY =
@@ -49,9 +51,28 @@ final class MachineFloor {
   void measure(Path directory) throws Exception {
     add(OVERWRITE, disk(directory, 2 * REQUEST_BYTES, OVERWRITTEN_BYTES));
     add(APPEND, disk(directory, MIB, 0));
+    add(CACHED, cached(directory));
     add(SPREAD, spread(directory));
     add(BUSY, busy(directory));
     add(LOOPBACK, loopback());
+  }
+
+  /** Writes as Apache Kafka does. The flushes stand for the kernel's writeback. */
+  private static Figures cached(Path directory) throws IOException {
+    ByteBuffer data = ByteBuffer.allocateDirect(MIB).put(Workloads.value(MIB));
+    Path path = Files.createTempFile(directory, "bench-floor-", "");
+    try (var file = FileChannel.open(path, WRITE)) {
+      return repeat(() -> {
+        int written = 0;
+        while (written < 256 * MIB) {
+          written += file.write(data.clear());
+        }
+        file.force(false);
+        return written;
+      });
+    } finally {
+      Files.delete(path);
+    }
   }
 
   /** Writes as a broker does for a default producer. Returns the figures of one of the files. */

@@ -1,16 +1,24 @@
 package io.dure.bench;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 
 /**
- * Repeats a turn until the brokers are warm. A JVM that is still compiling spends up to half of its
- * CPU time on that, which would be measured as the cost of the load.
+ * Repeats the turns of one system and workload until the brokers are warm: their rate has stopped
+ * rising, and the JIT compilers are nearly idle. A JVM that is still compiling spends up to half of
+ * its CPU time on that, which would be measured as the cost of the load.
  */
 final class WarmTurn {
-  /** A turn counts if the JIT compilers took less than this share of the brokers' CPU time. */
-  static final double MAX_COMPILER_PERCENT = 5;
+  private static final double MAX_COMPILER_PERCENT = 5;
+
+  /** A rate rises if it exceeds that of all earlier turns by this factor. */
+  private static final double RISE = 1.05;
+
+  /** One turn without a rise could be a slow one by chance. */
+  private static final int TURNS_WITHOUT_RISE = 2;
 
   /** Keeps idle compiler threads alive, because {@code /proc} omits the time of ended threads. */
   static final String JVM_FLAG = "-XX:-UseDynamicNumberOfCompilerThreads";
@@ -18,36 +26,59 @@ final class WarmTurn {
   private static final String COMPILER_PERCENT = "JIT % of CPU";
   private static final int MAX_ATTEMPTS = 60;
 
-  private WarmTurn() {}
+  private final String name;
+  private final BooleanSupplier mayRepeat;
+  private double bestRate;
+  private int turnsWithoutRise;
+  private boolean isWarm;
 
   /**
-   * Returns the figures of the first turn in which the brokers were warm.
-   *
    * @param name the system and workload, for progress and error messages
-   * @throws IllegalStateException if the brokers do not become warm
+   * @param mayRepeat once false, turns count although the brokers are not warm
    */
-  static Figures measure(String name, List<Long> pids, Callable<Figures> turn) throws Exception {
-    return measure(name, pids, turn, () -> true);
+  WarmTurn(String name, BooleanSupplier mayRepeat) {
+    this.name = name;
+    this.mayRepeat = mayRepeat;
   }
 
-  /** Also returns the figures of a turn that was not warm, once {@code mayRepeat} is false. */
-  static Figures measure(
-      String name, List<Long> pids, Callable<Figures> turn, BooleanSupplier mayRepeat)
-      throws Exception {
-    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      Figures figures = measureOnce(pids, turn);
-      if (figures.values().getOrDefault(COMPILER_PERCENT, Double.NaN) < MAX_COMPILER_PERCENT) {
-        return figures;
+  /**
+   * Returns the figures of a turn of warm brokers. No turn is rejected after the warm-up, because
+   * that would select the slow ones.
+   *
+   * @throws IllegalStateException if the brokers do not become warm
+   */
+  Figures measure(List<Long> pids, Callable<Figures> turn) throws Exception {
+    for (int attempt = 0; !isWarm; attempt++) {
+      if (attempt == MAX_ATTEMPTS) {
+        throw new IllegalStateException(
+            "%s: not warm after %d turns. Try longer turns with --seconds."
+                .formatted(name, MAX_ATTEMPTS));
       }
       if (!mayRepeat.getAsBoolean()) {
         System.out.println(name + "  not warm, but counted because the warm-up is limited");
-        return figures;
+        break;
       }
+      Figures figures = measureOnce(pids, turn);
       System.out.println(name + "  warming up, not counted: " + Report.format(figures.values()));
+      isWarm =
+          hasStoppedRising(figures)
+              && figures.values().getOrDefault(COMPILER_PERCENT, Double.NaN) < MAX_COMPILER_PERCENT;
     }
-    throw new IllegalStateException(
-        "%s: the JIT compilers still take %.0f %% or more of the CPU time after %d turns. Try longer turns with --seconds."
-            .formatted(name, MAX_COMPILER_PERCENT, MAX_ATTEMPTS));
+    return measureOnce(pids, turn);
+  }
+
+  /** The rate is the first figure per second. A workload without one has none that could rise. */
+  private boolean hasStoppedRising(Figures figures) {
+    Optional<Double> rate =
+        figures.values().entrySet().stream()
+            .filter(figure -> figure.getKey().endsWith("/s"))
+            .map(Map.Entry::getValue)
+            .findFirst();
+    rate.ifPresent(it -> {
+      turnsWithoutRise = it > RISE * bestRate ? 0 : turnsWithoutRise + 1;
+      bestRate = Math.max(bestRate, it);
+    });
+    return rate.isEmpty() || turnsWithoutRise >= TURNS_WITHOUT_RISE;
   }
 
   /** Runs one turn and returns its figures, including the compilers' share of CPU time. */
