@@ -73,7 +73,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Test JVMs are short-lived, so use the compiler and collector that start fastest. -->
-          <argLine>-XX:+UseSerialGC ${module.jit} -Xmx2500m --enable-native-access=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED -Ddure.fork=${surefire.forkNumber}</argLine>
+          <argLine>-XX:+UseSerialGC ${module.jit} -Xmx2500m --enable-native-access=ALL-UNNAMED -Ddure.fork=${surefire.forkNumber}</argLine>
           <systemPropertyVariables>
             <sim.seeds>${sim.seeds}</sim.seeds>
           </systemPropertyVariables>

@@ -91,11 +91,9 @@ readonly COMMON_FLAGS=(-XX:+UseCompactObjectHeaders -XX:-UsePerfData --enable-na
 # A broker keeps records in the page cache, not on the heap. It spends most of its time in the kernel and has few hot
 # methods, so with the default FreqInlineSize of 325 bytes the compiler spends seconds on inlining that brings little
 # benefit. Its objects live either for one request or permanently; by default the JVM would copy the latter in 15
-# collections of 10 ms each. Opening sun.nio.ch lets io_uring wake an event loop. The last two flags shorten startup:
-# the JVM neither eagerly compiles everything that the training run used, nor generates a class for each field that
-# io.dure.codec reads by reflection.
+# collections of 10 ms each. The last two flags shorten startup: the JVM neither eagerly compiles everything that the
+# training run used, nor generates a class for each field that io.dure.codec reads by reflection.
 readonly BROKER_FLAGS=("${COMMON_FLAGS[@]}" -Xss512k -XX:FreqInlineSize=100 -XX:MaxTenuringThreshold=1
-  --add-opens=java.base/sun.nio.ch=ALL-UNNAMED
   -XX:+ExitOnOutOfMemoryError -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -Djdk.reflect.useNativeAccessorOnly=true)
 # A command takes about 250 ms, a tenth of which would be spent faulting in small pages. It is also too short to
 # benefit from compiling the methods that were hot in the training run.

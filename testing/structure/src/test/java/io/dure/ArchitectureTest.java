@@ -158,7 +158,6 @@ class ArchitectureTest {
               "storage",
               "tail",
               "states",
-              "uring",
               "durability",
               "peer",
               "stall",

@@ -2,33 +2,26 @@ package io.dure.server;
 
 import io.dure.base.Clock;
 import io.dure.net.SocketLoop;
-import io.dure.runtime.loop.AsyncWrites;
 import io.dure.runtime.loop.EventLoop;
 import io.dure.runtime.loop.FatalHandler;
 import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.loop.Flusher;
-import io.dure.runtime.loop.Loop;
 import io.dure.runtime.loop.YieldingReads;
 import io.dure.runtime.stall.ThreadActivity;
-import io.dure.runtime.storage.FileDisk;
-import io.dure.runtime.uring.RingWrites;
 import io.dure.server.config.Sizing;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /** The broker's threads: the event loops with their sockets, and the flushers. */
 final class NodeThreads implements ThreadActivity, AutoCloseable {
   private final List<EventLoop> loops = new ArrayList<>();
   private final List<SocketLoop> sockets = new ArrayList<>();
-  private final Map<Loop, AsyncWrites> asyncWrites = new HashMap<>();
   private final Flusher flusher;
   private final Flusher reader;
   private final Flusher chores;
   private final Flusher planner;
 
-  NodeThreads(Sizing sizing, FileDisk disk, Clock clock, FatalHandler fatal) {
+  NodeThreads(Sizing sizing, Clock clock, FatalHandler fatal) {
     flusher = new Flusher("flusher", sizing.flushThreads(), fatal);
     // Each additional read in progress would lengthen the queue in which flushes wait.
     reader = new Flusher("reader", sizing.loops(), fatal);
@@ -36,9 +29,7 @@ final class NodeThreads implements ThreadActivity, AutoCloseable {
     planner = new Flusher("planner", 1, fatal);
     for (int i = 0; i < sizing.loops(); i++) {
       var source = new SocketLoop();
-      var writes = new RingWrites(source, source.selector(), disk, flusher::record);
-      var loop = new EventLoop("loop-" + i, writes, clock, fatal);
-      asyncWrites.put(loop, writes);
+      var loop = new EventLoop("loop-" + i, source, clock, fatal);
       source.attach(loop);
       sockets.add(source);
       loops.add(loop);
@@ -57,11 +48,6 @@ final class NodeThreads implements ThreadActivity, AutoCloseable {
   /** Returns the sockets of each event loop, in the order of {@link #loops}. */
   List<SocketLoop> sockets() {
     return sockets;
-  }
-
-  /** Returns the writes that an event loop can start without a flusher. */
-  AsyncWrites asyncWrites(Loop loop) {
-    return asyncWrites.getOrDefault(loop, AsyncWrites.NONE);
   }
 
   /** Returns the flusher for files that a request or a peer is waiting for. */

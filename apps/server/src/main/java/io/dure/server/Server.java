@@ -8,7 +8,6 @@ import io.dure.broker.NodeCluster;
 import io.dure.config.ConfigException;
 import io.dure.config.NetworkKeys;
 import io.dure.config.NodeKeys;
-import io.dure.config.StorageKeys;
 import io.dure.memory.Budget;
 import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.ClusterImage;
@@ -18,7 +17,6 @@ import io.dure.rpc.PeerRequest.ReadAuditFile;
 import io.dure.runtime.Node;
 import io.dure.runtime.NodeEnvironment;
 import io.dure.runtime.host.PeerComparedClock;
-import io.dure.runtime.loop.AsyncWrites;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.loop.SystemRng;
 import io.dure.runtime.storage.DescriptorPool;
@@ -154,7 +152,7 @@ final class Server {
     identity = new NodeIdentity(config, disk, disk.path(), process, listeners.brokers());
     DataDirectory.makePrivate(disk.directory().access());
     CompressionLibraries.load(disk.directory());
-    threads = new NodeThreads(config.sizing(), disk, clock, fatalErrors);
+    threads = new NodeThreads(config.sizing(), clock, fatalErrors);
     watchdog = new Watchdog(listeners::disconnectClients, fatalErrors);
     peerEvents = new PeerEventForwarder(identity, clock, new Handshakes(), security::handleJoin);
     peers =
@@ -363,7 +361,6 @@ final class Server {
             rng,
             List.copyOf(threads.loops()),
             threads.flusher(),
-            config.get(StorageKeys.IO_URING) ? threads::asyncWrites : _ -> AsyncWrites.NONE,
             threads.reader(),
             threads.chores(),
             threads.planner(),

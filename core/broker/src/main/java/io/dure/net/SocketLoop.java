@@ -89,11 +89,6 @@ public final class SocketLoop implements IoSource {
     owner.schedule(CHECK_INTERVAL_MS, this::check);
   }
 
-  /** Returns the selector in which {@link #poll} waits. */
-  public Selector selector() {
-    return selector;
-  }
-
   public Loop loop() {
     return loop;
   }

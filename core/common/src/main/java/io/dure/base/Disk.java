@@ -27,22 +27,14 @@ public interface Disk {
   }
 
   /**
-   * Like {@link #open}, for a file that is rarely read. Writes of whole file system blocks from a
-   * block-aligned direct buffer may bypass the page cache.
-   */
-  default DiskFile openForBlocks(String name) {
-    return open(name);
-  }
-
-  /**
-   * Returns the block size for {@link #openForBlocks}, or empty if no write bypasses the page
-   * cache.
+   * Returns the block size for a {@link DiskFile.BlockWriter}, or empty if no write bypasses the
+   * page cache.
    */
   OptionalInt directBlockBytes();
 
   /**
-   * Allocates block-aligned memory for {@link #openForBlocks}. Returns empty if there is too
-   * little.
+   * Allocates block-aligned memory for a {@link DiskFile.BlockWriter}. Returns empty if there is
+   * too little.
    */
   Optional<ByteBuffer> allocateBlocks(int bytes);
 

@@ -15,6 +15,17 @@ public interface DiskFile extends AutoCloseable {
     int read(long position, ByteBuffer target);
   }
 
+  /**
+   * Writes whole file system blocks from aligned direct buffers. Closing it leaves the file open.
+   */
+  interface BlockWriter extends AutoCloseable {
+    /** Like {@link DiskFile#write}, but may bypass the page cache. */
+    void write(long position, List<ByteBuffer> blocks);
+
+    @Override
+    default void close() {}
+  }
+
   String name();
 
   long size();
@@ -35,8 +46,10 @@ public interface DiskFile extends AutoCloseable {
     }
   }
 
-  /** Prepares for writes below {@code size}. May extend the file with zeros up to that size. */
-  default void preallocate(long size) {}
+  /** Returns a writer for one thread. The file must still have the name that it was opened with. */
+  default BlockWriter openBlockWriter() {
+    return this::write;
+  }
 
   /**
    * Returns whether a range could be read without waiting for the device, or if that is unknown.

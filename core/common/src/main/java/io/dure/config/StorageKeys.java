@@ -38,14 +38,10 @@ public final class StorageKeys {
           .text(
               "The memory outside the heap for the newest records of busy partitions,"
                   + " which bypass the page cache. Consumers further behind read from the disk."
-                  + " -1 keeps the records of the last minute, in up to half of the free memory of"
+                  + " -1 is up to a quarter of the heap's size. While consumers are behind, it grows"
+                  + " to the records of the last minute, in up to half of the free memory of"
                   + " the machine or container. Any other value is a fixed size, of which"
                   + " each event loop uses up to 1 GiB. Less than 1 MiB per loop disables it.");
-  public static final Setting<Boolean> IO_URING =
-      KEYS.node("log.io.uring.enable", BOOLEAN, "true")
-          .text(
-              "Flushes busy partitions with io_uring if the system allows it. If false,"
-                  + " the broker makes no io_uring system call.");
   public static final Setting<Long> WAITING_BYTES =
       KEYS.node("produce.waiting.max.bytes", int64(1L << 20, 1L << 40).in("bytes"), 128L << 20)
           .text(
@@ -73,6 +69,10 @@ public final class StorageKeys {
               "The time that an election waits for another replica if only a bare majority"
                   + " has responded, and one of them may have lost records in an unclean"
                   + " shutdown. 0 disables the wait.");
+
+  static {
+    KEYS.node("log.io.uring.enable", BOOLEAN, "true").withoutEffect("Dure does not use io_uring");
+  }
 
   private StorageKeys() {}
 }

@@ -293,11 +293,6 @@ public final class SimDisk implements Disk {
     return names.createFile(name);
   }
 
-  /** Opens an existing file for {@link SimFile#writeDurably}. */
-  SimFile openDurable(String name) {
-    return new SimFile(system, name, names.inode(name));
-  }
-
   @Override
   public OptionalInt directBlockBytes() {
     return OptionalInt.of(SECTOR_BYTES);

@@ -6,7 +6,6 @@ import io.dure.base.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
-import java.util.List;
 import java.util.OptionalLong;
 
 /** A file of a {@link SimDisk} that one process has opened. */
@@ -107,11 +106,6 @@ final class SimFile implements DiskFile {
   }
 
   @Override
-  public void preallocate(long size) {
-    resize(Math.max(size, size()));
-  }
-
-  @Override
   public void resize(long size) {
     checkAlive();
     system.countOperation(name);
@@ -130,15 +124,6 @@ final class SimFile implements DiskFile {
     }
     system.countFlushedBytes(inode.dirtyBytes());
     inode.flush();
-  }
-
-  /** Writes whole sectors and flushes them, but no others. */
-  void writeDurably(long position, List<ByteBuffer> sectors) {
-    long end = position + sectors.stream().mapToInt(ByteBuffer::remaining).sum();
-    write(position, sectors.stream().map(ByteBuffer::duplicate).toList());
-    system.countFlush(name);
-    system.countFlushedBytes(end - position);
-    inode.flush(position, end);
   }
 
   boolean isOpen() {

@@ -150,16 +150,6 @@ final class SimInode {
     flushedSize = size;
   }
 
-  /** Flushes whole sectors, and the size of the file as far as they need it. */
-  void flush(long from, long to) {
-    flushed = grown(flushed, written.length);
-    for (int sector = (int) (from / SECTOR); sector < to / SECTOR; sector++) {
-      copySector(sector);
-      dirty.clear(sector);
-    }
-    flushedSize = Math.max(flushedSize, (int) to);
-  }
-
   /**
    * Marks the dirty sectors as clean although they were not written, as Linux does: no later flush
    * writes them unless they are written again.

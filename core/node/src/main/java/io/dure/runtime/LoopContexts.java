@@ -1,23 +1,24 @@
 package io.dure.runtime;
 
+import io.dure.base.Clock;
 import io.dure.config.NetworkKeys;
 import io.dure.config.StorageKeys;
 import io.dure.durability.JournalLimits;
 import io.dure.log.index.IndexCache;
 import io.dure.memory.Budget;
 import io.dure.memory.MemoryBudget;
-import io.dure.runtime.durability.DirectRounds;
+import io.dure.runtime.durability.DeferredFlushes;
 import io.dure.runtime.durability.DurabilityContext;
 import io.dure.runtime.durability.Journal;
-import io.dure.runtime.durability.JournalRounds;
 import io.dure.runtime.durability.JournaledLogs;
 import io.dure.runtime.durability.RecoveryBacklog;
-import io.dure.runtime.durability.WritePolicy;
+import io.dure.runtime.durability.SkipBudget;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.ReplicationThrottle;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.peer.PeerLiveness;
 import io.dure.runtime.peer.PeerSender;
+import io.dure.runtime.settings.DirectSettings;
 import io.dure.runtime.settings.NodeSettings;
 import io.dure.runtime.states.ReplicaStates;
 import io.dure.runtime.storage.DirectoryLocks;
@@ -34,11 +35,14 @@ import java.util.function.BiFunction;
 
 /** Opens what the event loops of a node share, and creates the context of each loop. */
 final class LoopContexts {
+  /** A loop flushes up to 100 logs per second whose records are acknowledged from memory. */
+  private static final int MEMORY_FLUSHES_PER_TICK = 5;
+
   private final NodeSettings settings;
   private final NodeEnvironment environment;
   private final ReplicaStates states;
   private final Journal journal;
-  private final WritePolicy writePolicy;
+  private final SkipBudget skipBudget = new SkipBudget();
   private final List<LoopContext> contexts = new ArrayList<>();
 
   /** Reads the node's durable state from disk. This call blocks. */
@@ -49,7 +53,6 @@ final class LoopContexts {
       BiFunction<Loop, Integer, PeerSender> senders) {
     this.settings = settings;
     this.environment = environment;
-    this.writePolicy = new WritePolicy(TailCache.maxLogs(settings.direct()));
 
     var diskSpace =
         new DiskSpaceGuard(
@@ -118,32 +121,33 @@ final class LoopContexts {
   }
 
   private DurabilityContext durabilityContext(Loop loop) {
-    var journaledLogs = new JournaledLogs(environment.clock()::nowMs, journal::filledFiles);
+    Clock clock = environment.clock();
+    DirectSettings direct = settings.direct();
+    var tails =
+        new TailCache(
+            environment.disk(),
+            direct,
+            direct.cacheBytes() / environment.loops().size(),
+            new ChunkPool(
+                direct.minChunkBytes(),
+                environment.spareMemory(),
+                loop,
+                clock,
+                environment.planning()),
+            environment.flushes());
     return new DurabilityContext(
         loop,
+        clock,
         environment.disk(),
         environment.flushes(),
         states,
         journal,
         new JournalLimits(settings.journal().minAppends(), settings.journal().entryBytes()),
-        settings.direct().limits(),
-        journaledLogs,
+        skipBudget,
+        new JournaledLogs(loop, clock::nowMs, journal::filledFiles, tails::ownBytes),
+        new DeferredFlushes(clock::nowMs, MEMORY_FLUSHES_PER_TICK, () -> {}),
         new RecoveryBacklog(settings.recoveryBacklogBytes() / environment.loops().size()),
-        writePolicy,
-        new JournalRounds(loop, environment.clock()::nowNs, journaledLogs::delayNs),
-        new DirectRounds(loop, environment.clock()::nowNs),
-        new TailCache(
-            environment.disk(),
-            settings.direct(),
-            settings.direct().cacheBytes() / environment.loops().size(),
-            new ChunkPool(
-                settings.direct().chunkBytes(),
-                environment.spareMemory(),
-                loop,
-                environment.clock(),
-                environment.planning()),
-            environment.flushes(),
-            environment.asyncWrites().apply(loop)),
+        tails,
         settings.get(NetworkKeys.FETCH_FROM_FOLLOWER));
   }
 

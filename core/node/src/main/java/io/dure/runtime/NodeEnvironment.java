@@ -4,7 +4,6 @@ import io.dure.base.Clock;
 import io.dure.base.Disk;
 import io.dure.base.Rng;
 import io.dure.memory.MemoryBudgets;
-import io.dure.runtime.loop.AsyncWrites;
 import io.dure.runtime.loop.FatalHandler;
 import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.loop.Loop;
@@ -12,14 +11,12 @@ import io.dure.runtime.peer.Outbox;
 import io.dure.runtime.stall.ThreadActivity;
 import io.dure.runtime.storage.SpareMemory;
 import java.util.List;
-import java.util.function.Function;
 
 /**
  * The external dependencies of a {@link Node}.
  *
  * @param loops at least one event loop. The first owns the metadata, and all of them own partitions
  * @param flushes runs disk I/O that requests wait for
- * @param asyncWrites returns the writes that an event loop can start without {@code flushes}
  * @param reads loads the records that consumers request from the device
  * @param backgroundTasks runs long-running disk I/O: compaction, scrubbing and file deletion
  * @param planning runs work that must not wait for disk I/O: the controller's computations, and the
@@ -33,7 +30,6 @@ public record NodeEnvironment(
     Rng rng,
     List<Loop> loops,
     FlushQueue flushes,
-    Function<Loop, AsyncWrites> asyncWrites,
     FlushQueue reads,
     FlushQueue backgroundTasks,
     FlushQueue planning,

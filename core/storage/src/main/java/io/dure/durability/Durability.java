@@ -24,8 +24,6 @@ import java.util.Optional;
  *   <li>Before a truncation, the log is flushed and any journal mark is durably removed. Otherwise
  *       a replay could restore truncated records. Until the first flush this includes a mark that
  *       an earlier process has removed, because that removal may not be durable.
- *   <li>Appends bypass the page cache only while there is no mark, so a record that a process crash
- *       can lose is never acknowledged.
  *   <li>No record is acknowledged until the fact that the log has records is stored outside its
  *       directory ({@link StoredEnd}).
  * </ul>
@@ -33,18 +31,21 @@ import java.util.Optional;
  * <p>Every "end" is exclusive.
  */
 public final class Durability {
-  /** Records that are acknowledged from memory are flushed after this time. */
-  private static final long MEMORY_FLUSH_MS = 1_000;
+  /**
+   * A journaled log is flushed at this size. Larger writes gain nothing, and delay the journal's.
+   */
+  private static final int PIECE_BYTES = 2 << 20;
+
+  /** Any other log whose flush is deferred is flushed at this size. */
+  private static final int MAX_DEFERRED_BYTES = 16 << 20;
 
   private final JournalLimits limits;
-  private final DirectLimits directLimits;
   private final FlushSchedule schedule = new FlushSchedule();
   private final StoredEnd stored;
   private Policy policy;
   private Mode mode;
   private Optional<JournalBacklog> backlog = Optional.empty();
 
-  private Optional<DirectDemand> demand = Optional.empty();
   private long generation;
   private long logEnd;
 
@@ -69,15 +70,9 @@ public final class Durability {
    * @param evidence the findings from opening the log
    * @param flushedEnd the offset up to which the log is known to be flushed
    */
-  public Durability(
-      Policy policy,
-      JournalLimits limits,
-      DirectLimits directLimits,
-      Evidence evidence,
-      long flushedEnd) {
+  public Durability(Policy policy, JournalLimits limits, Evidence evidence, long flushedEnd) {
     this.policy = policy;
     this.limits = limits;
-    this.directLimits = directLimits;
     this.logEnd = evidence.logEnd();
     this.flushedEnd = flushedEnd;
     this.durableEnd = flushedEnd;
@@ -97,7 +92,6 @@ public final class Durability {
       case DurabilityEvent.Appended e -> onAppended(e.records());
       case DurabilityEvent.Changed _ -> requireFlush();
       case DurabilityEvent.Truncating e -> onTruncating(e.end());
-      case DurabilityEvent.DirectRefused _ -> forgetDemand();
       case DurabilityEvent.PolicyChanged e -> onPolicyChanged(e.policy());
       case DurabilityEvent.Idle _ -> onIdle();
       case DurabilityEvent.Closed e -> onClosed(e.highWatermark());
@@ -126,16 +120,6 @@ public final class Durability {
     return mode;
   }
 
-  /** Returns whether the log would benefit from {@link Mode.Direct}. */
-  public boolean wantsDirect() {
-    return demand.isPresent() && demand.get().exists();
-  }
-
-  /** Returns how many of the log's bytes usually wait for the device at a time. */
-  public double waitingBytes() {
-    return demand.isPresent() ? demand.get().averageBytes() : 0;
-  }
-
   /** Returns whether everything is flushed. */
   public boolean isIdle() {
     return schedule.isIdle();
@@ -159,14 +143,9 @@ public final class Durability {
 
   private void onAppended(BatchSpan records) {
     logEnd = records.end();
-    schedule.onAppended(records.sizeBytes());
+    schedule.onAppended(
+        records.sizeBytes(), mode instanceof Mode.Journal ? PIECE_BYTES : MAX_DEFERRED_BYTES);
     if (policy == Policy.JOURNAL) {
-      if (demand.isEmpty()) {
-        demand = Optional.of(new DirectDemand(directLimits));
-      }
-      demand.get().onAppended(records.sizeBytes());
-    }
-    if (policy == Policy.JOURNAL && !(mode instanceof Mode.Direct)) {
       if (backlog.isEmpty()) {
         backlog = Optional.of(new JournalBacklog(limits, records.from()));
       }
@@ -181,7 +160,11 @@ public final class Durability {
    */
   private void onTurnEnded(Conditions conditions) {
     awaitsTurnEnd = false;
-    chooseMode(conditions);
+    if (mode instanceof Mode.Flush && isWorthMarking(conditions)) {
+      mode = new Mode.Marking();
+      emit(new DurabilityEffect.WriteMark(policy));
+    }
+    backlog.ifPresent(it -> it.bypassFrom(conditions.skipBytes()));
     boolean early = mayAcknowledgeEarly(conditions);
     if (!early) {
       schedule.expedite();
@@ -192,46 +175,14 @@ public final class Durability {
     flushIfDue();
     if (early && earlyEnd < logEnd) {
       earlyEnd = logEnd;
+      if (schedule.isDeferred()) {
+        emit(new DurabilityEffect.QueueFlush());
+      }
       if (mode instanceof Mode.Journal(long mark)) {
         writeJournal(mark);
       } else {
         emit(new DurabilityEffect.AcknowledgeEarly(generation, logEnd));
       }
-    }
-  }
-
-  // ---- the choice of the mode ----
-
-  private void chooseMode(Conditions conditions) {
-    boolean wanted = wantsDirect();
-    if (mode instanceof Mode.Direct) {
-      if (!wanted) {
-        endDirect();
-      }
-    } else if (wanted && conditions.directOpen()) {
-      if (mode instanceof Mode.Flush) {
-        mode = new Mode.Direct();
-        backlog = Optional.empty();
-        emit(new DurabilityEffect.BeginDirect());
-      } else if (mode instanceof Mode.Journal) {
-        drain();
-      }
-    } else if (mode instanceof Mode.Flush && isWorthMarking(conditions)) {
-      mode = new Mode.Marking();
-      emit(new DurabilityEffect.WriteMark(policy));
-    }
-  }
-
-  /** Ends direct writes until a new measurement calls for them. */
-  private void forgetDemand() {
-    demand = Optional.empty();
-    endDirect();
-  }
-
-  private void endDirect() {
-    if (mode instanceof Mode.Direct) {
-      mode = Mode.FLUSH;
-      emit(new DurabilityEffect.EndDirect());
     }
   }
 
@@ -255,7 +206,6 @@ public final class Durability {
                   && !backlog.get().holdsOldFile(conditions.newestFile());
           case Mode.Memory _ -> true;
           case Mode.Flush _,
-              Mode.Direct _,
               Mode.Marking _,
               Mode.Draining _,
               Mode.Unmarking _,
@@ -271,15 +221,11 @@ public final class Durability {
     if (!batches.isEmpty()) {
       emit(new DurabilityEffect.WriteJournal(mark, generation, logEnd, batches));
     }
-    if (schedule.isDeferred()) {
-      emit(new DurabilityEffect.QueueFlush());
-    }
   }
 
   private void onJournalWritten(DurabilityEvent.JournalWritten entry) {
     if (entry.generation() != generation || backlog.isEmpty()) {
       if (mode instanceof Mode.Flush
-          || mode instanceof Mode.Direct
           || mode instanceof Mode.Marking
           || mode instanceof Mode.Memory) {
         emit(
@@ -299,16 +245,8 @@ public final class Durability {
       releaseJournal(
           entry.file().getAsInt()); // a flush completed first, and there may be no further flush
     }
-    advanceDurableEnd(entry.end());
+    durableEnd = Math.max(durableEnd, entry.end());
     emit(new DurabilityEffect.AcknowledgeEarly(generation, entry.end()));
-  }
-
-  private void advanceDurableEnd(long end) {
-    if (end > durableEnd) {
-      double share = (double) (end - durableEnd) / (logEnd - durableEnd);
-      demand.ifPresent(it -> it.onDurable(share));
-      durableEnd = end;
-    }
   }
 
   private void releaseJournal(int newestFile) {
@@ -347,12 +285,8 @@ public final class Durability {
   }
 
   private void onTick(DurabilityEvent.Tick tick) {
-    if (schedule.isDeferred()) {
-      boolean overdue =
-          mode instanceof Mode.Memory && schedule.onDeferredTick(tick.nowMs()) >= MEMORY_FLUSH_MS;
-      if (overdue || (!awaitsTurnEnd && !mayAcknowledgeEarly(tick.conditions()))) {
-        requireFlush();
-      }
+    if (schedule.isDeferred() && !awaitsTurnEnd && !mayAcknowledgeEarly(tick.conditions())) {
+      requireFlush();
     }
     stored.onTick(tick.nowMs(), endToStore(tick.highWatermark())).ifPresent(this::emit);
   }
@@ -364,7 +298,7 @@ public final class Durability {
     }
     flushedGeneration = generation;
     flushedEnd = flush.end();
-    advanceDurableEnd(flushedEnd);
+    durableEnd = Math.max(durableEnd, flushedEnd);
     releaseJournal(flush.newestFile());
     unmarkIfDrained();
     acknowledgeFlushed();
@@ -411,7 +345,6 @@ public final class Durability {
     if (next != policy) {
       policy = next;
       backlog = Optional.empty();
-      forgetDemand();
       drainIfPolicyDiffers();
     }
   }
@@ -434,10 +367,9 @@ public final class Durability {
       return;
     }
     backlog = Optional.empty();
-    forgetDemand();
     switch (mode) {
       case Mode.Early _, Mode.Draining _, Mode.MarkFailed _ -> drain();
-      case Mode.Flush _, Mode.Direct _, Mode.Marking _, Mode.Unmarking _, Mode.Incomplete _ -> {}
+      case Mode.Flush _, Mode.Marking _, Mode.Unmarking _, Mode.Incomplete _ -> {}
     }
   }
 
@@ -461,7 +393,7 @@ public final class Durability {
 
   private void onTruncating(long end) {
     switch (mode) {
-      case Mode.Flush _, Mode.Direct _ -> {
+      case Mode.Flush _ -> {
         if (flushedGeneration < 0 && policy != Policy.FLUSH) {
           emit(new DurabilityEffect.FlushNow());
         }
@@ -487,9 +419,7 @@ public final class Durability {
   private void onClosed(long highWatermark) {
     durableEnd = logEnd;
     storeEnd(highWatermark);
-    if (!(mode instanceof Mode.Flush
-        || mode instanceof Mode.Direct
-        || mode instanceof Mode.Incomplete)) {
+    if (!(mode instanceof Mode.Flush || mode instanceof Mode.Incomplete)) {
       emit(new DurabilityEffect.RemoveMarkNow());
     }
   }

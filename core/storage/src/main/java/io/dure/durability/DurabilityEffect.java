@@ -10,7 +10,7 @@ import java.util.List;
 public sealed interface DurabilityEffect {
   /**
    * Report {@code TurnEnded} when the event loop has handled all work that is currently ready, or
-   * later if the device needs larger writes.
+   * later if the device is behind.
    */
   record AwaitTurnEnd() implements DurabilityEffect {}
 
@@ -21,16 +21,10 @@ public sealed interface DurabilityEffect {
   record FlushNow() implements DurabilityEffect {}
 
   /**
-   * Queue the log behind the other journaled logs, and report {@code FlushDue} when it reaches the
-   * head of the queue.
+   * Queue the log behind the others that acknowledge early, and report {@code FlushDue} when it
+   * reaches the head of the queue.
    */
   record QueueFlush() implements DurabilityEffect {}
-
-  /** Hold later appends in memory, and write them to the device with each flush. */
-  record BeginDirect() implements DurabilityEffect {}
-
-  /** Move the held appends to the page cache before the next effect, and write later ones there. */
-  record EndDirect() implements DurabilityEffect {}
 
   /** Write the mark for {@code policy} in the background, then report {@code MarkWritten}. */
   record WriteMark(Policy policy) implements DurabilityEffect {}

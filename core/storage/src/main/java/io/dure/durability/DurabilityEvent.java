@@ -14,9 +14,9 @@ public sealed interface DurabilityEvent {
    * @param joined whether the replica has durably joined its epoch
    * @param journalOpen whether the journal accepts entries
    * @param newestFile the number of the journal's newest file
-   * @param directOpen whether the memory and the device allow another log in {@link Mode.Direct}
+   * @param skipBytes the waiting bytes from which a flush of the log is cheaper than the journal
    */
-  record Conditions(boolean joined, boolean journalOpen, int newestFile, boolean directOpen) {}
+  record Conditions(boolean joined, boolean journalOpen, int newestFile, int skipBytes) {}
 
   // ---- the log ----
 
@@ -27,9 +27,6 @@ public sealed interface DurabilityEvent {
 
   /** The log is about to be truncated or reset to {@code end}. The host runs the effects first. */
   record Truncating(long end) implements DurabilityEvent {}
-
-  /** There is no memory for {@link Mode.Direct}, or the device needs fewer operations. */
-  record DirectRefused() implements DurabilityEvent {}
 
   record PolicyChanged(Policy policy) implements DurabilityEvent {}
 

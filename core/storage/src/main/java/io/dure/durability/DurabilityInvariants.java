@@ -12,8 +12,7 @@ final class DurabilityInvariants {
     Check.that(flushed <= durable, "flushed offset %d exceeds durable offset %d", flushed, durable);
     Check.that(durable <= end, "durable offset %d exceeds log end offset %d", durable, end);
     Check.that(early <= end, "acknowledged offset %d exceeds log end offset %d", early, end);
-    boolean isUnmarked =
-        mode instanceof Mode.Flush || mode instanceof Mode.Direct || mode instanceof Mode.Unmarking;
+    boolean isUnmarked = mode instanceof Mode.Flush || mode instanceof Mode.Unmarking;
     for (DurabilityEffect effect : effects) {
       if (effect instanceof DurabilityEffect.AcknowledgeEarly(var _, long acknowledged)
           && isUnmarked) {

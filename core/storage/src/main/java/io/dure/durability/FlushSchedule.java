@@ -6,9 +6,6 @@ package io.dure.durability;
  * Durability}.
  */
 final class FlushSchedule {
-  /** Records whose flush is deferred are flushed once they reach this size. */
-  private static final int MAX_DEFERRED_BYTES = 16 << 20;
-
   /** The kind of flush required for the changes that no flush in progress covers. */
   private enum Need {
     NONE,
@@ -21,12 +18,10 @@ final class FlushSchedule {
   private boolean inProgress;
   private long deferredBytes;
 
-  /** The time of the first tick with a deferred flush; {@code Long.MAX_VALUE} until then. */
-  private long deferredSinceMs = Long.MAX_VALUE;
-
-  void onAppended(int bytes) {
+  /** Defers the flush of an append, unless {@code maxDeferredBytes} are waiting with it. */
+  void onAppended(int bytes, int maxDeferredBytes) {
     deferredBytes += bytes;
-    if (deferredBytes >= MAX_DEFERRED_BYTES) {
+    if (deferredBytes >= maxDeferredBytes) {
       need = Need.URGENT;
     } else if (need == Need.NONE) {
       need = Need.DEFERRED;
@@ -48,12 +43,6 @@ final class FlushSchedule {
     return need == Need.DEFERRED;
   }
 
-  /** Records a tick, and returns how long the flush has been deferred. */
-  long onDeferredTick(long nowMs) {
-    deferredSinceMs = Math.min(deferredSinceMs, nowMs);
-    return nowMs - deferredSinceMs;
-  }
-
   boolean isDue() {
     return need == Need.URGENT && !inProgress;
   }
@@ -62,7 +51,6 @@ final class FlushSchedule {
     need = Need.NONE;
     inProgress = true;
     deferredBytes = 0;
-    deferredSinceMs = Long.MAX_VALUE;
   }
 
   void onFinished() {

@@ -1,6 +1,5 @@
 package io.dure.durability;
 
-import io.dure.log.format.BatchFormat;
 import io.dure.log.format.BatchSpan;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -44,19 +43,16 @@ final class JournalBacklog {
     appends++;
     pending.add(records);
     pendingBytes += records.sizeBytes();
-    if (pendingBytes > limits.maxEntryBytes() || hasLargeBatch(records)) {
+    if (pendingBytes > limits.maxEntryBytes()) {
       bypass(records.end());
     }
   }
 
-  /**
-   * Returns whether the first batch is large. A producer of large batches has several in flight,
-   * which one flush of the log covers. A follower receives many batches in one append, so the size
-   * of the append is not a reliable indicator.
-   */
-  private boolean hasLargeBatch(BatchSpan records) {
-    ByteBuffer bytes = records.bytes();
-    return BatchFormat.sizeBytes(bytes, bytes.position()) > limits.maxEntryBytes() / 2;
+  /** Leaves the pending appends to a flush of the log if they have at least {@code bytes}. */
+  void bypassFrom(int bytes) {
+    if (pendingBytes >= bytes) {
+      dropPending();
+    }
   }
 
   /** Leaves everything before {@code end}, and all pending appends, to a flush of the log. */

@@ -5,7 +5,6 @@ package io.dure.durability;
  *
  * @param minAppends the number of appends after which a log uses the journal; writing and removing
  *     its mark costs about as many flushes
- * @param maxEntryBytes larger appends, and batches of more than half this size, are flushed in the
- *     log
+ * @param maxEntryBytes larger appends are flushed in the log
  */
 public record JournalLimits(int minAppends, int maxEntryBytes) {}

@@ -6,9 +6,6 @@ package io.dure.durability;
  * directory, which indicates to the next process that the log alone may lack acknowledged records.
  *
  * <pre>
- *   Direct
- *     ▲
- *     ▼
  *   Flush ─▶ Marking ─▶ Journal | Memory ─▶ Draining ─▶ Unmarking ─▶ Flush
  *               │                              ▲            │
  *               ▼                          Incomplete       ▼
@@ -19,12 +16,6 @@ public sealed interface Mode {
   /** The directory has no mark. */
   record Flush() implements Mode {}
 
-  /**
-   * The directory has no mark, and appends bypass the page cache. Each byte is written once, by the
-   * flush that makes it durable.
-   */
-  record Direct() implements Mode {}
-
   /** A mark is being written. */
   record Marking() implements Mode {}
 
@@ -32,7 +23,8 @@ public sealed interface Mode {
   sealed interface Early extends Mode {}
 
   /**
-   * A record is acknowledged when it is in the journal.
+   * A record is acknowledged when it is in the journal or flushed. Only this mode lets appends wait
+   * in the memory of the process, because the journal restores them after a crash.
    *
    * @param mark the number in the mark; only journal entries with this number are replayed
    */

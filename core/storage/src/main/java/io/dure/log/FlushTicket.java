@@ -3,7 +3,6 @@ package io.dure.log;
 import io.dure.base.Disk;
 import io.dure.base.DiskFile;
 import io.dure.log.recovery.EpochFile;
-import io.dure.log.segment.BufferedTail;
 import io.dure.log.segment.RecoveryPoint;
 import java.util.List;
 import java.util.Optional;
@@ -82,22 +81,6 @@ public final class FlushTicket {
   private static void flushAndClose(DiskFile file) {
     try (file) {
       file.flush();
-    }
-  }
-
-  /**
-   * Tries to do the work of {@link #run} without blocking a thread, which is possible if it
-   * consists only of a {@link BufferedTail}. See {@link BufferedTail#flushAsync} for the callbacks.
-   */
-  public void runAsync(Runnable durable, Runnable otherwise) {
-    if (scope.files().size() == 1
-        && scope.files().getFirst() instanceof BufferedTail tail
-        && scope.epochFile().isEmpty()
-        && scope.paths().isEmpty()
-        && scope.directories().isEmpty()) {
-      tail.flushAsync(durable, otherwise);
-    } else {
-      otherwise.run();
     }
   }
 

@@ -32,10 +32,10 @@ import org.junit.jupiter.api.Test;
 class DurabilityTest {
   private static final JournalLimits LIMITS = new JournalLimits(1, 1_000);
   private static final long MARK = 7;
+  private static final int SKIP_BYTES = 700;
 
-  private DirectLimits direct = new DirectLimits(1, Integer.MAX_VALUE);
   private Durability core;
-  private Conditions conditions = new Conditions(true, true, 1, true);
+  private Conditions conditions = new Conditions(true, true, 1, SKIP_BYTES);
   private long end;
   private long generation;
 
@@ -43,7 +43,7 @@ class DurabilityTest {
     end = logEnd;
     var evidence =
         new Evidence(new ReplicaState(1, 1), storedEnd, false, Optional.empty(), unflushed, logEnd);
-    core = new Durability(policy, LIMITS, direct, evidence, logEnd);
+    core = new Durability(policy, LIMITS, evidence, logEnd);
   }
 
   /**
@@ -121,114 +121,6 @@ class DurabilityTest {
         .toList();
   }
 
-  // ---- direct writes ----
-
-  /** Opens a log that measures two rounds at a time, and completes two large rounds. */
-  private void openWithLargeRounds() {
-    direct = new DirectLimits(2, 1_500);
-    open(Policy.JOURNAL, Unflushed.NONE, 10, 10);
-    conditions = new Conditions(true, false, 1, true);
-    rounds(2, 2_000);
-  }
-
-  private void openDirect() {
-    openWithLargeRounds();
-    conditions = new Conditions(true, true, 1, true);
-    assertThat(append(2_000)).containsExactly(new DurabilityEffect.BeginDirect(), new Flush());
-  }
-
-  private void rounds(int count, int bytes) {
-    for (int i = 0; i < count; i++) {
-      append(bytes);
-      flushed();
-    }
-  }
-
-  @Test
-  void directLogAcknowledgesOnlyFlushedRecordsAndUsesNoJournal() {
-    openDirect();
-    assertThat(append()).isEmpty();
-    assertThat(flushedTo(end - 1))
-        .containsExactly(new DurabilityEffect.AcknowledgeFlushed(0, end - 1), new Flush());
-    assertThat(core.mode()).isEqualTo(new Mode.Direct());
-  }
-
-  @Test
-  void journaledLogRemovesItsMarkBeforeItWritesDirectly() {
-    direct = new DirectLimits(2, 250);
-    openEarly(Policy.JOURNAL);
-    for (int i = 0; i < 2; i++) {
-      append(300);
-      journaled(end);
-    }
-    assertThat(append(300)).containsExactly(new Flush());
-    assertThat(flushed()).contains(new DurabilityEffect.RemoveMark());
-    assertThat(append(300)).containsExactly(new Flush());
-    step(new DurabilityEvent.MarkRemoved());
-    assertThat(append(300)).containsExactly(new DurabilityEffect.BeginDirect());
-  }
-
-  @Test
-  void smallAppendsThatPileUpBehindTheJournalAreWrittenDirectly() {
-    direct = new DirectLimits(1, 900);
-    openEarly(Policy.JOURNAL);
-    for (int i = 0; i < 5; i++) {
-      append(300);
-      journaled(end);
-    }
-    assertThat(core.wantsDirect()).isFalse();
-
-    for (int i = 0; i < 3; i++) {
-      append(300);
-    }
-    journaled(end - 2);
-    assertThat(core.wantsDirect()).isTrue();
-  }
-
-  @Test
-  void logLeavesDirectModeOnlyBelowHalfOfTheLimit() {
-    openDirect();
-    flushed();
-    rounds(5, 1_100);
-    assertThat(core.mode()).isEqualTo(new Mode.Direct());
-    var effects = new ArrayList<DurabilityEffect>();
-    for (int i = 0; i < 5; i++) {
-      effects.addAll(append());
-      flushed();
-    }
-    assertThat(effects).containsOnlyOnce(new DurabilityEffect.EndDirect());
-  }
-
-  @Test
-  void logStaysInItsModeWithoutMemoryForDirectWrites() {
-    openWithLargeRounds();
-    conditions = new Conditions(true, false, 1, false);
-    assertThat(append(2_000)).containsExactly(new Flush());
-  }
-
-  @Test
-  void refusedLogMeasuresAgainBeforeItAsksForMemory() {
-    openDirect();
-    assertThat(step(new DurabilityEvent.DirectRefused()))
-        .containsExactly(new DurabilityEffect.EndDirect());
-    assertThat(append(2_000)).doesNotContain(new DurabilityEffect.BeginDirect());
-  }
-
-  /** Otherwise records would be acknowledged from memory that a process crash loses. */
-  @Test
-  void appendsReturnToThePageCacheBeforeTheyAreAcknowledgedFromIt() {
-    openDirect();
-    assertThat(step(new DurabilityEvent.PolicyChanged(Policy.MEMORY)))
-        .containsExactly(new DurabilityEffect.EndDirect());
-  }
-
-  @Test
-  void idleLogLeavesDirectMode() {
-    openDirect();
-    flushed();
-    assertThat(step(new DurabilityEvent.Idle())).containsExactly(new DurabilityEffect.EndDirect());
-  }
-
   // ---- flushes ----
 
   @Test
@@ -259,8 +151,18 @@ class DurabilityTest {
     openEarly(Policy.JOURNAL);
 
     assertThat(append())
-        .hasExactlyElementsOfTypes(WriteJournal.class, DurabilityEffect.QueueFlush.class);
+        .hasExactlyElementsOfTypes(DurabilityEffect.QueueFlush.class, WriteJournal.class);
     assertThat(journaled(13)).containsExactly(new AcknowledgeEarly(0, 13));
+  }
+
+  @Test
+  void onlyALargeRoundSkipsTheJournal() {
+    openEarly(Policy.JOURNAL);
+
+    assertThat(append(SKIP_BYTES)).containsExactly(new Flush());
+    flushed();
+    assertThat(append(SKIP_BYTES / 2)).hasAtLeastOneElementOfType(WriteJournal.class);
+    assertThat(append(SKIP_BYTES / 2)).hasAtLeastOneElementOfType(WriteJournal.class);
   }
 
   @Test
@@ -275,7 +177,7 @@ class DurabilityTest {
   void appendWhileTheJournalHasNoRoomIsFlushedAndTheEntryBeforeItIsReleased() {
     openEarly(Policy.JOURNAL);
     append();
-    conditions = new Conditions(true, false, 1, true);
+    conditions = new Conditions(true, false, 1, SKIP_BYTES);
 
     assertThat(append()).containsExactly(new Flush());
     assertThat(journaled(end - 1)).isEmpty();
@@ -340,19 +242,19 @@ class DurabilityTest {
   // ---- memory ----
 
   @Test
-  void memoryAppendIsAcknowledgedImmediatelyAndFlushedAfterOneSecond() {
+  void memoryAppendIsAcknowledgedImmediatelyAndFlushedInItsTurn() {
     openEarly(Policy.MEMORY);
 
-    assertThat(append()).containsExactly(new AcknowledgeEarly(0, 13));
-    assertThat(tick(100, 0)).isEmpty();
-    assertThat(tick(1_099, 0)).isEmpty();
-    assertThat(tick(1_100, 0)).containsExactly(new Flush());
+    assertThat(append())
+        .containsExactly(new DurabilityEffect.QueueFlush(), new AcknowledgeEarly(0, 13));
+    assertThat(tick(1_100, 0)).isEmpty();
+    assertThat(step(new DurabilityEvent.FlushDue())).containsExactly(new Flush());
   }
 
   @Test
   void nothingIsAcknowledgedEarlyBeforeEpochIsJoined() {
     openEarly(Policy.MEMORY);
-    conditions = new Conditions(false, true, 1, true);
+    conditions = new Conditions(false, true, 1, SKIP_BYTES);
 
     assertThat(append()).containsExactly(new Flush());
   }

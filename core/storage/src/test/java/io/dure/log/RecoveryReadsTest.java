@@ -27,7 +27,7 @@ class RecoveryReadsTest {
     var batch = new BatchBuilder().add(Optional.empty(), Optional.of(new byte[100]), 1);
     first.appendAsLeader(batch.build(), 0, 1);
     try (DiskFile file = disk.open(SEGMENT)) {
-      file.preallocate(PADDED_BYTES);
+      file.resize(PADDED_BYTES);
     }
     disk.crashProcess();
 

@@ -97,9 +97,7 @@ final class Cluster implements AutoCloseable {
     return Stream.concat(wrappers.apply(node).stream(), environment.stream()).toList();
   }
 
-  /**
-   * Delays every flush of either system. Dure then uses no io_uring, which would avoid the delay.
-   */
+  /** Delays every flush of either system. The io_uring of Dure 0.4.0 would avoid the delay. */
   void withFlushDelay(int ms) throws IOException, InterruptedException {
     String source = java.lang.System.getenv("DURE_HOME") + "/testing/bench/slow-flush.c";
     String library = directory.resolve("slow-flush.so").toAbsolutePath().toString();

@@ -42,8 +42,8 @@ record ColdRead(Cluster cluster, int seconds, boolean awaitWarm) {
   private Figures measure(PacedProducer producer, String steady, String backlog) throws Exception {
     Caches.evictPages(cluster);
     if (awaitWarm) {
-      WarmTurn.measure(
-          BACKLOG, cluster.pids(), () -> new Figures().latencies(alone(producer, steady)));
+      new WarmTurn(BACKLOG, () -> true)
+          .measure(cluster.pids(), () -> new Figures().latencies(alone(producer, steady)));
     }
     List<Histogram> alone = new ArrayList<>();
     List<Histogram> withReader = new ArrayList<>();

@@ -208,14 +208,13 @@ public final class SimNode {
                 rng,
                 List.copyOf(loops),
                 new Flushes(),
-                loop -> new SimAsyncWrites(disk, this::writeAsync, loop, rng),
                 this::access,
                 this::access,
                 this::plan,
                 new Activity(),
                 outbox,
                 memory,
-                spareMemory(settings.direct().chunkBytes()),
+                spareMemory(settings.direct().maxChunkBytes()),
                 stop),
             timeouts.quorum(),
             timeouts.replica(),
@@ -303,10 +302,6 @@ public final class SimNode {
       }
       write(work, first, owner, done);
     }
-  }
-
-  private void writeAsync(Runnable work, Executor owner, Runnable done) {
-    write(work, false, owner, done);
   }
 
   /** The work takes effect first, and is reported when the device has had the time for it. */

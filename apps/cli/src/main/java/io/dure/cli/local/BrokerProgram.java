@@ -10,10 +10,7 @@ import java.util.stream.Stream;
 /** The command that starts a broker. The options of {@code dure start} are appended to it. */
 public final class BrokerProgram {
   private static final List<String> JVM_FLAGS =
-      List.of(
-          "-XX:+ExitOnOutOfMemoryError",
-          "--enable-native-access=ALL-UNNAMED",
-          "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED");
+      List.of("-XX:+ExitOnOutOfMemoryError", "--enable-native-access=ALL-UNNAMED");
 
   private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+Use\\w+GC\\b");
 

@@ -69,7 +69,7 @@ public record Sizing(
     long tailCacheBytes = StorageKeys.TAIL_CACHE_BYTES.read(given);
     boolean tailCacheGrows = tailCacheBytes < 0;
     if (tailCacheGrows) {
-      tailCacheBytes = Math.min(machine.heapBytes() / 8, Math.max(256, 32L * loops) * MIB);
+      tailCacheBytes = Math.min(machine.heapBytes() / 4, Math.max(384, 64L * loops) * MIB);
     }
     // Flush threads wait for the device, so even one loop needs several. With two background
     // threads, a long compaction does not delay the removal of deleted logs.

@@ -1,7 +1,7 @@
 package io.dure.runtime.durability;
 
+import io.dure.base.Clock;
 import io.dure.base.Disk;
-import io.dure.durability.DirectLimits;
 import io.dure.durability.JournalLimits;
 import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.loop.Loop;
@@ -11,25 +11,25 @@ import io.dure.runtime.tail.TailCache;
 /**
  * The state shared by the {@link DurabilityHost}s of one event loop.
  *
+ * @param memoryLogs the logs that have acknowledged records from the page cache
  * @param followersAreRead whether consumers may fetch from followers
  */
 public record DurabilityContext(
     Loop loop,
+    Clock clock,
     Disk disk,
     FlushQueue flushes,
     ReplicaStates states,
     Journal journal,
     JournalLimits journalLimits,
-    DirectLimits directLimits,
+    SkipBudget skipBudget,
     JournaledLogs journaledLogs,
+    DeferredFlushes memoryLogs,
     RecoveryBacklog recoveryBacklog,
-    WritePolicy writePolicy,
-    JournalRounds journalRounds,
-    DirectRounds directRounds,
     TailCache tails,
     boolean followersAreRead) {
-  public void onTick(long nowMs) {
+  public void onTick() {
     journaledLogs.onTick();
-    writePolicy.onTick(nowMs, directRounds.meanWriteMs());
+    memoryLogs.onTick();
   }
 }

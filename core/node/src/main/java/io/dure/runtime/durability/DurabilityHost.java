@@ -1,5 +1,6 @@
 package io.dure.runtime.durability;
 
+import io.dure.base.Clock;
 import io.dure.base.DiskException;
 import io.dure.base.PartitionId;
 import io.dure.durability.Durability;
@@ -24,9 +25,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the {@link Durability} state machine of one log: passes events to it and applies its effects
  * to the log, the mark, the journal and the stored end offset. Accessed only from the log's event
- * loop; disk I/O runs on the flush threads or asynchronously.
+ * loop; disk I/O runs on the flush threads.
  */
-public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.Log {
+public final class DurabilityHost implements DeferredFlushes.Log, RecoveryBacklog.Log {
   private static final Logger LOG = LoggerFactory.getLogger(DurabilityHost.class);
 
   /** The replica that owns the log. */
@@ -58,16 +59,12 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
   private final Owner owner;
   private final Durability core;
 
-  /** Empty while the log is idle. */
-  private Optional<DirectPermit> permit = Optional.empty();
-
   /** The number of disk tasks in progress. */
   private int tasks;
 
   private boolean flushFailed;
   private boolean appendsAsLeader;
-  private boolean gathers;
-  private long bytesSinceFlush;
+  private boolean isCached;
 
   private List<Runnable> afterFlush = List.of();
 
@@ -87,12 +84,7 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
     this.log = opened.log();
     this.owner = owner;
     this.core =
-        new Durability(
-            policy(),
-            context.journalLimits(),
-            context.directLimits(),
-            opened.evidence(),
-            log.flushedEnd());
+        new Durability(policy(), context.journalLimits(), opened.evidence(), log.flushedEnd());
   }
 
   private Policy policy() {
@@ -123,19 +115,19 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
 
   private void step(DurabilityEvent event) {
     List<DurabilityEffect> effects = core.step(event);
-    gatherWhileJournaled();
+    cacheWhileJournaled();
     for (DurabilityEffect effect : effects) {
       run(effect);
     }
   }
 
   /** Only the journal lets acknowledged records wait in the memory of this process. */
-  private void gatherWhileJournaled() {
+  private void cacheWhileJournaled() {
     boolean isJournaled = core.mode() instanceof Mode.Journal;
-    if (isJournaled != gathers) {
-      gathers = isJournaled;
-      if (gathers) {
-        log.beginBuffering(context.tails().gathering());
+    if (isJournaled != isCached) {
+      isCached = isJournaled;
+      if (isCached) {
+        log.beginBuffering(context.tails().source(this::isRead));
       } else {
         endBuffering();
       }
@@ -145,16 +137,8 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
   /** Must be called after every append. */
   public void onAppended(BatchSpan records, boolean asLeader) {
     appendsAsLeader = asLeader;
-    bytesSinceFlush += records.sizeBytes();
-    if (permit.isEmpty()) {
-      permit = Optional.of(new DirectPermit(context.writePolicy()));
-    }
-    permit.get().onAppended(records.sizeBytes(), needsPermit() && stopped.isEmpty());
-    if (core.mode() instanceof Mode.Direct) {
-      context.directRounds().onAppended(records.sizeBytes());
-      if (!log.isBuffering() || !isPermitted()) {
-        on(new DurabilityEvent.DirectRefused());
-      }
+    if (isCached) {
+      context.journaledLogs().onAppended(records.sizeBytes());
     }
     on(new DurabilityEvent.Appended(records));
     if (stopped.isEmpty()) {
@@ -162,23 +146,9 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
     }
   }
 
-  private boolean needsPermit() {
-    return core.wantsDirect() && core.waitingBytes() < DirectRounds.LARGE_WRITE_BYTES;
-  }
-
-  private boolean isPermitted() {
-    return !needsPermit() || permit.filter(DirectPermit::isHeld).isPresent();
-  }
-
-  private void releasePermit() {
-    permit.ifPresent(DirectPermit::release);
-    permit = Optional.empty();
-  }
-
   /** Must be called after the log has released its idle resources. */
   public void onIdle() {
     on(new DurabilityEvent.Idle());
-    releasePermit();
     if (stopped.isEmpty()) {
       context.recoveryBacklog().update(this);
     }
@@ -190,7 +160,6 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
   }
 
   public void onTick(long nowMs) {
-    permit.ifPresent(it -> it.onTick(nowMs));
     on(new DurabilityEvent.Tick(nowMs, owner.highWatermark(), conditions(true)));
   }
 
@@ -210,10 +179,11 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
 
   private DurabilityEvent.Conditions conditions(boolean journalHasRoom) {
     Journal journal = context.journal();
-    // The cache is allocated when it is first asked for room.
-    boolean directOpen = core.wantsDirect() && isPermitted() && context.tails().hasRoom();
     return new DurabilityEvent.Conditions(
-        owner.hasJoined(), journal.isOpen() && journalHasRoom, journal.newest(), directOpen);
+        owner.hasJoined(),
+        journal.isOpen() && journalHasRoom,
+        journal.newest(),
+        context.skipBudget().skipBytes(context.clock().nowMs()));
   }
 
   /**
@@ -283,10 +253,8 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
       case DurabilityEffect.AwaitTurnEnd _ -> awaitTurnEnd();
       case DurabilityEffect.Flush _ -> beginFlush();
       case DurabilityEffect.FlushNow _ -> log.flushRecords();
-      case DurabilityEffect.QueueFlush _ -> context.journaledLogs().add(this);
-      case DurabilityEffect.BeginDirect _ ->
-          log.beginBuffering(context.tails().source(this::isRead));
-      case DurabilityEffect.EndDirect _ -> endBuffering();
+      case DurabilityEffect.QueueFlush _ ->
+          (isCached ? context.journaledLogs().queue() : context.memoryLogs()).add(this);
       case DurabilityEffect.WriteMark e -> writeMark(e.policy());
       case DurabilityEffect.RemoveMark _ ->
           changeMark(this::removeMark, new DurabilityEvent.MarkRemoved());
@@ -316,10 +284,8 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
   private void awaitTurnEnd() {
     Runnable ended =
         () -> on(new DurabilityEvent.TurnEnded(conditions(context.journal().hasRoom())));
-    if (gathers && owner.hasJoined()) {
-      context.journalRounds().add(ended);
-    } else if (core.mode() instanceof Mode.Direct && owner.hasJoined()) {
-      context.directRounds().add(ended);
+    if (isCached && owner.hasJoined()) {
+      context.journaledLogs().rounds().add(ended);
     } else {
       context.loop().atTurnEnd(ended);
     }
@@ -341,24 +307,36 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
   }
 
   private void beginFlush() {
-    context.journaledLogs().remove(this);
+    leaveQueues();
     FlushTicket ticket = log.beginFlush();
-    var task = new LogFileTask(ticket::run, DiskException::isFull);
-    Runnable end = register(task, failure -> onFlushEnded(ticket, failure));
+    var task = new LogFileTask(isCached ? budgeted(ticket) : ticket::run, DiskException::isFull);
+    Runnable written = context.journaledLogs().rounds().onWrite();
+    Runnable end =
+        register(
+            task,
+            failure -> {
+              onFlushEnded(ticket, failure);
+              written.run();
+            });
     // Retention can make the recovery points of all logs due at once, and each writes several
     // files.
     boolean isPaced = log.isRecoveryPointDue() && !id.equals(PartitionId.METADATA);
-    Runnable finish = measured(isPaced ? () -> context.loop().runPaced(end) : end);
-    ticket.runAsync(finish, () -> submit(task, finish));
+    submit(task, isPaced ? () -> context.loop().runPaced(end) : end);
   }
 
-  /** Reports a direct write to the rounds, from now until the returned action runs. */
-  private Runnable measured(Runnable finish) {
-    long bytes = bytesSinceFlush;
-    bytesSinceFlush = 0;
-    return core.mode() instanceof Mode.Direct && bytes > 0
-        ? context.directRounds().onWriteStarted(bytes, finish)
-        : finish;
+  private Runnable budgeted(FlushTicket ticket) {
+    Clock clock = context.clock();
+    context.skipBudget().onFlushStarted(clock.nowMs());
+    return () -> {
+      long startedMs = clock.nowMs();
+      ticket.run();
+      context.skipBudget().onFlushed(clock.nowMs() - startedMs);
+    };
+  }
+
+  private void leaveQueues() {
+    context.journaledLogs().queue().remove(this);
+    context.memoryLogs().remove(this);
   }
 
   private void onFlushEnded(FlushTicket ticket, Optional<DiskException> failure) {
@@ -423,6 +401,7 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
   private void writeJournal(DurabilityEffect.WriteJournal entry) {
     long generation = entry.generation();
     long end = entry.end();
+    Runnable written = context.journaledLogs().rounds().onWrite();
     context
         .journal()
         .add(
@@ -431,7 +410,10 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
             end,
             entry.batches(),
             context.loop(),
-            file -> on(new DurabilityEvent.JournalWritten(generation, end, file)));
+            file -> {
+              on(new DurabilityEvent.JournalWritten(generation, end, file));
+              written.run();
+            });
   }
 
   private void inBackground(LogFileTask task, Consumer<Optional<DiskException>> done) {
@@ -461,8 +443,7 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
   /** Stops handling events. {@code onTaskEnded} runs whenever a pending disk task completes. */
   public void stop(Runnable onTaskEnded) {
     stopped = Optional.of(onTaskEnded);
-    releasePermit();
-    context.journaledLogs().remove(this);
+    leaveQueues();
     context.recoveryBacklog().remove(this);
     afterFlush = List.of();
   }

@@ -27,6 +27,7 @@ final class JournalFile {
   private static final ByteBuffer ZEROS = JournalGroup.buffer(PREALLOCATE_BYTES).asReadOnlyBuffer();
 
   private final DiskFile file;
+  private final DiskFile.BlockWriter blocks;
 
   /** The maximum file size. A single larger group is still written. */
   private long maxBytes;
@@ -61,6 +62,7 @@ final class JournalFile {
   /** Creates a file with no readable content; see {@link #begin}. */
   JournalFile(DiskFile file, long maxBytes) {
     this.file = file;
+    this.blocks = file.openBlockWriter();
     this.maxBytes = maxBytes;
     this.allocated = file.size();
   }
@@ -230,7 +232,7 @@ final class JournalFile {
       List<Entry> entries, Set<Integer> files, boolean ends, String bootId, ByteBuffer buffer) {
     JournalGroup.encode(nextGroup(), files, ends, bootId, entries, buffer.clear());
     int size = buffer.position();
-    file.write(end, buffer.flip());
+    blocks.write(end, List.of(buffer.flip()));
     growPast(end + size, groups > 0 && size < PREALLOCATE_BYTES / 8);
     file.flush();
     neededFiles = files;
@@ -243,17 +245,18 @@ final class JournalFile {
   private void growPast(long written, boolean preallocates) {
     if (written > allocated) {
       long ahead = preallocates ? Math.clamp(maxBytes - written, 0, PREALLOCATE_BYTES) : 0;
-      file.write(written, ZEROS.slice(0, (int) ahead));
+      blocks.write(written, List.of(ZEROS.slice(0, (int) ahead)));
       allocated = written + ahead;
     }
   }
 
   void delete(Disk disk) {
-    file.close();
+    close();
     disk.delete(file.name());
   }
 
   void close() {
+    blocks.close();
     file.close();
   }
 }

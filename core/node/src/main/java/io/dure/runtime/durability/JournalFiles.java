@@ -208,8 +208,7 @@ final class JournalFiles {
     }
     Optional<JournalFile> before = newestFile();
     before.ifPresent(file -> writeEmpty(file, false));
-    JournalFile next =
-        free.orElseGet(() -> new JournalFile(disk.openForBlocks(newName()), fileBytes));
+    JournalFile next = free.orElseGet(() -> new JournalFile(disk.open(newName()), fileBytes));
     int number = newest + 1;
     next.limit(fileBytes);
     affordableBytes = disk.usableBytes() / SPACE_SHARE;

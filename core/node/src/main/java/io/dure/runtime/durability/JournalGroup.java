@@ -1,6 +1,6 @@
 package io.dure.runtime.durability;
 
-import io.dure.base.Disk;
+import io.dure.base.DiskFile;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import java.nio.ByteBuffer;
@@ -114,7 +114,7 @@ record JournalGroup(
     return roundUpToBlock(sectors * SECTOR_BYTES);
   }
 
-  /** Allocates a block-aligned buffer for groups, see {@link Disk#openForBlocks}. */
+  /** Allocates a block-aligned buffer for groups, see {@link DiskFile.BlockWriter}. */
   static ByteBuffer buffer(int bytes) {
     return ByteBuffer.allocateDirect(bytes + BLOCK_BYTES).alignedSlice(BLOCK_BYTES);
   }

@@ -94,7 +94,7 @@ final class JournalRecovery {
       if (JournalFiles.isFile(name)) {
         files.add(
             JournalFile.read(
-                disk.openForBlocks(name),
+                disk.open(name),
                 fileBytes,
                 (file, at, group) ->
                     group.entries().forEach(entry -> add(file, at, group.number(), entry))));

@@ -1,102 +1,70 @@
 package io.dure.runtime.durability;
 
-import java.util.LinkedHashMap;
-import java.util.SequencedMap;
+import io.dure.runtime.loop.Loop;
 import java.util.function.DoubleSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * The logs of one event loop whose newest records are durable only in the journal. They are flushed
- * oldest first, in step with the journal, so that each flush is large and they never come all at
- * once. Accessed only from that loop.
+ * The logs of one event loop that use the journal. Their writes start in {@link WriteRounds}. Their
+ * segments are written in step with the journal and the tail cache, and a round waits while those
+ * writes are late, which slows the producers before either is full. Accessed only from that loop.
  */
 public final class JournaledLogs {
-  /** Each tick flushes one log that has waited for this time, even if the journal has space. */
-  static final long MAX_AGE_MS = 1_000;
-
   /** Every log is flushed once while the journal fills this many of its four files. */
   static final double FILES_PER_PASS = 1.75;
 
-  /** Leaves flush threads to the writes for which requests wait. */
-  static final int MAX_FLUSHES = 6;
-
-  private static final long DELAY_PER_FLUSH_NS = 1_000_000;
-  private static final long MAX_DELAY_NS = 200_000_000;
-
-  /** A log that is queued for flushing. */
-  @FunctionalInterface
-  interface Log {
-    /** Flushes the log and runs {@code done} when the flush completes or fails. */
-    void flush(Runnable done);
-  }
-
-  private record QueuedAt(long ms, double filledFiles) {}
-
-  private final LongSupplier nowMs;
   private final DoubleSupplier filledFiles;
-  private final SequencedMap<Log, QueuedAt> waiting = new LinkedHashMap<>();
+  private final IntSupplier cacheBytes;
+  private final DeferredFlushes queue;
+  private final WriteRounds rounds;
+
   private double countedFiles;
-
-  /** The number of flushes that should have started by now. */
-  private double due;
-
-  /** The flushes that were due at the previous tick and had not started at the latest one. */
-  private double overdue;
-
-  private int flushing;
+  private long uncountedBytes;
 
   /**
    * @param filledFiles see {@link Journal#filledFiles}
+   * @param cacheBytes the memory for unwritten records, or 0. Every log is also flushed once while
+   *     this many bytes are appended, so about half of it is used
    */
-  public JournaledLogs(LongSupplier nowMs, DoubleSupplier filledFiles) {
-    this.nowMs = nowMs;
+  public JournaledLogs(
+      Loop loop, LongSupplier nowMs, DoubleSupplier filledFiles, IntSupplier cacheBytes) {
     this.filledFiles = filledFiles;
+    this.cacheBytes = cacheBytes;
+    this.rounds = new WriteRounds(loop, nowMs, this::isLate);
+    this.queue = new DeferredFlushes(nowMs, 1, rounds::resume);
   }
 
-  /** Queues a log that has records not covered by any flush in progress. */
-  void add(Log log) {
-    waiting.computeIfAbsent(log, _ -> new QueuedAt(nowMs.getAsLong(), filledFiles.getAsDouble()));
+  DeferredFlushes queue() {
+    return queue;
   }
 
-  /** Removes a log that is flushed or closed outside of this queue. */
-  void remove(Log log) {
-    if (waiting.remove(log) != null) {
-      due = Math.max(0, due - 1);
-    }
+  WriteRounds rounds() {
+    return rounds;
   }
 
-  /** Returns an interval between journal writes that lets the flushes catch up. */
-  public long delayNs() {
-    return Math.min(MAX_DELAY_NS, ((long) overdue) * DELAY_PER_FLUSH_NS);
+  void onAppended(int bytes) {
+    uncountedBytes += bytes;
+    rounds.onAppended(bytes);
+  }
+
+  private boolean isLate() {
+    advance();
+    return queue.isLate();
   }
 
   public void onTick() {
-    overdue = due;
+    advance();
+    queue.onTick();
+  }
+
+  private void advance() {
     double filled = filledFiles.getAsDouble();
-    due = Math.min(waiting.size(), due + waiting.size() * (filled - countedFiles) / FILES_PER_PASS);
+    double ofJournal = (filled - countedFiles) / FILES_PER_PASS;
+    int memory = cacheBytes.getAsInt();
+    double ofCache = memory == 0 ? 0 : (double) uncountedBytes / memory;
     countedFiles = filled;
-    if (flushing == 0 && !waiting.isEmpty() && nowMs.getAsLong() >= oldest().ms() + MAX_AGE_MS) {
-      due = Math.max(due, 1);
-    }
-    flushDue();
-  }
-
-  private QueuedAt oldest() {
-    return waiting.firstEntry().getValue();
-  }
-
-  private void flushDue() {
-    while (flushing < MAX_FLUSHES
-        && !waiting.isEmpty()
-        && (due >= 1 || countedFiles > oldest().filledFiles() + FILES_PER_PASS)) {
-      due = Math.max(0, due - 1);
-      flushing++;
-      waiting.pollFirstEntry().getKey().flush(this::onFlushed);
-    }
-  }
-
-  private void onFlushed() {
-    flushing--;
-    flushDue();
+    uncountedBytes = 0;
+    queue.advance(Math.max(ofJournal, ofCache));
   }
 }

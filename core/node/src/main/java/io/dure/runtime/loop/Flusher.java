@@ -136,16 +136,6 @@ public final class Flusher implements FlushQueue, AutoCloseable {
     }
   }
 
-  /** Counts a flush that ran without a thread of this pool. */
-  public void record(long tookNs) {
-    lock.lock();
-    try {
-      latencies.record(tookNs);
-    } finally {
-      lock.unlock();
-    }
-  }
-
   /** Returns a snapshot of the flush latencies so far. */
   public Latencies latencies() {
     lock.lock();

@@ -227,7 +227,7 @@ public final class LoopReplicas {
     }
     long nowMs = context.clock().nowMs();
     ticker.onTick(nowMs);
-    context.durability().onTick(nowMs);
+    context.durability().onTick();
     listeners.tick(nowMs);
     compactor.onTick(nowMs);
     scrubber.onTick(nowMs);

@@ -180,7 +180,8 @@ public final class FileDisk implements Disk, AutoCloseable {
                   path,
                   StandardOpenOption.CREATE,
                   StandardOpenOption.READ,
-                  StandardOpenOption.WRITE)));
+                  StandardOpenOption.WRITE)),
+          this::blockBytes);
     } catch (IOException rejected) {
       throw failed("open", path, rejected);
     }
@@ -192,23 +193,13 @@ public final class FileDisk implements Disk, AutoCloseable {
     try {
       return Optional.of(
           new OpenFile(
-              name, path, withDescriptor(() -> FileChannel.open(path, StandardOpenOption.READ))));
+              name,
+              path,
+              withDescriptor(() -> FileChannel.open(path, StandardOpenOption.READ)),
+              this::blockBytes));
     } catch (NoSuchFileException none) {
       return Optional.empty();
     } catch (IOException rejected) {
-      throw failed("open", path, rejected);
-    }
-  }
-
-  @Override
-  public DiskFile openForBlocks(String name) {
-    Path path = resolve(name);
-    DiskFile file = open(name);
-    try {
-      return new BlockFile(
-          file, path, DirectFile.channel(path, StandardOpenOption.WRITE), blockBytes());
-    } catch (IOException rejected) {
-      file.close();
       throw failed("open", path, rejected);
     }
   }

@@ -27,11 +27,6 @@ abstract class ForwardingDisk implements Disk {
   }
 
   @Override
-  public DiskFile openForBlocks(String name) {
-    return disk.openForBlocks(name);
-  }
-
-  @Override
   public OptionalInt directBlockBytes() {
     return disk.directBlockBytes();
   }

@@ -16,29 +16,22 @@ import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.IntToLongFunction;
 
 /**
  * System calls that make writes cheaper, and that the JDK does not offer. They are used only on
  * Linux for x86-64 and AArch64; every caller has a portable alternative. Loading this class takes
  * about a tenth of a second, so it must not be used first on an event loop.
  */
-public final class LinuxCalls {
+final class LinuxCalls {
   private static final int O_RDONLY = 0;
-  private static final int O_WRONLY = 1;
-  private static final int O_DIRECT =
-      System.getProperty("os.arch").equals("aarch64") ? 0x10000 : 0x4000;
   private static final int O_CLOEXEC = 0x80000;
-  private static final int F_OFD_SETLK = 37;
-  private static final int FLOCK_BYTES = 32;
   private static final int PROT_READ_WRITE = 3;
-  private static final int MAP_SHARED = 1;
   private static final int MAP_PRIVATE_ANONYMOUS = 0x22;
   private static final int MADV_DONTNEED = 4;
   private static final int MADV_HUGEPAGE = 14;
   private static final long HUGE_PAGE_BYTES = 2L << 20;
 
-  public static final Optional<LinuxCalls> IF_SUPPORTED =
+  static final Optional<LinuxCalls> IF_SUPPORTED =
       System.getProperty("os.name").equals("Linux")
               && Set.of("amd64", "aarch64").contains(System.getProperty("os.arch"))
           ? Optional.of(new LinuxCalls())
@@ -47,14 +40,7 @@ public final class LinuxCalls {
   private final MethodHandle open =
       link("open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT));
   private final MethodHandle close = link("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
-  private final MethodHandle fcntl =
-      link(
-          "fcntl",
-          FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS),
-          Linker.Option.firstVariadicArg(2));
   private final MethodHandle syncfs = link("syncfs", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
-  private final MethodHandle fallocate =
-      link("fallocate", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG));
   private final MethodHandle mmap =
       link(
           "mmap",
@@ -65,22 +51,11 @@ public final class LinuxCalls {
   private final MethodHandle madvise =
       link("madvise", FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
 
-  /** Holds a constant handle, which the JIT compiler can inline, for calls on event loops. */
-  private static final class Syscall {
-    static final MethodHandle HANDLE =
-        link(
-            "syscall",
-            FunctionDescriptor.of(
-                JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG,
-                JAVA_LONG),
-            Linker.Option.firstVariadicArg(1));
-  }
-
   private LinuxCalls() {}
 
-  private static MethodHandle link(String name, FunctionDescriptor type, Linker.Option... options) {
+  private static MethodHandle link(String name, FunctionDescriptor type) {
     Linker linker = Linker.nativeLinker();
-    return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
+    return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type);
   }
 
   /**
@@ -115,75 +90,17 @@ public final class LinuxCalls {
     }
   }
 
-  /** Maps a part of a descriptor, until no reference to the result is left. */
-  public Optional<MemorySegment> mapShared(int descriptor, long offset, long bytes) {
-    long address = call(mmap, 0L, bytes, PROT_READ_WRITE, MAP_SHARED, descriptor, offset);
-    return address == -1
-        ? Optional.empty()
-        : Optional.of(
-            MemorySegment.ofAddress(address)
-                .reinterpret(bytes, Arena.ofAuto(), _ -> call(munmap, address, bytes)));
-  }
-
-  /** Makes a system call whose further arguments are 0. Returns -1 if it fails. */
-  public long syscall(long number, long first, long second, long third, long fourth) {
-    try {
-      return (long) Syscall.HANDLE.invokeExact(number, first, second, third, fourth, 0L, 0L);
-    } catch (Throwable e) {
-      throw new IllegalStateException("a system call could not be made", e);
-    }
-  }
-
-  /** Opens an existing file with O_DIRECT. Returns its descriptor, or -1. */
-  public int openForDirectWrites(Path file) {
-    return open(file, O_WRONLY | O_DIRECT);
-  }
-
-  /**
-   * Opens an existing file with a shared lock that lasts as long as anything refers to the open
-   * file, even after this process has exited. Returns its descriptor, or -1.
-   */
-  public int openLocked(Path file) {
-    int descriptor = open(file, O_RDONLY);
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment readLockOfWholeFile = arena.allocate(FLOCK_BYTES, Long.BYTES); // all zeros
-      if (descriptor >= 0 && call(fcntl, descriptor, F_OFD_SETLK, readLockOfWholeFile) != 0) {
-        close(descriptor);
-        return -1;
-      }
-    }
-    return descriptor;
-  }
-
-  /** Closes a descriptor that has no unflushed writes. */
-  public void close(int descriptor) {
-    call(close, descriptor);
-  }
-
-  /**
-   * Allocates a range of an existing file, which extends the file with zeros and changes no
-   * existing byte. Returns whether it succeeded.
-   */
-  boolean preallocate(Path file, long from, long to) {
-    return withOpen(file, O_WRONLY, descriptor -> call(fallocate, descriptor, 0, from, to - from));
-  }
-
   /**
    * Writes all modified data of the file system that contains {@code directory}. Returns whether it
    * succeeded.
    */
   boolean syncFileSystem(Path directory) {
-    return withOpen(directory, O_RDONLY, descriptor -> call(syncfs, descriptor));
-  }
-
-  /** Runs a call that returns 0 on success with a new descriptor. */
-  private boolean withOpen(Path path, int access, IntToLongFunction action) {
-    int descriptor = open(path, access);
+    int descriptor = open(directory, O_RDONLY);
     if (descriptor < 0) {
       return false;
     }
-    long result = action.applyAsLong(descriptor);
-    close(descriptor);
+    long result = call(syncfs, descriptor);
+    call(close, descriptor);
     return result == 0;
   }
 

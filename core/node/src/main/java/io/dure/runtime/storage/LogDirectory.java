@@ -94,12 +94,6 @@ public final class LogDirectory extends ForwardingDisk {
   }
 
   @Override
-  public DiskFile openForBlocks(String name) {
-    create();
-    return disk.openForBlocks(name);
-  }
-
-  @Override
   public void flushDirectory(String name) {
     switch (state) {
       case ABSENT, UNMARKED -> {} // the log has no files

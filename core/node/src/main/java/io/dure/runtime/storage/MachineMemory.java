@@ -18,7 +18,7 @@ public final class MachineMemory implements SpareMemory {
   /** Memory is reclaimed only above this share, so that small changes do not evict records. */
   private static final double TOLERATED_SHARE = 0.6;
 
-  /** The heap needs a thousandth of a cache's size to describe it, so this limits that to 4 %. */
+  /** The heap needs a thousandth of a cache's size to describe large chunks, which is then 4 %. */
   private static final int MAX_BYTES_PER_HEAP_BYTE = 40;
 
   /**

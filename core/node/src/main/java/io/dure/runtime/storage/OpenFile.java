@@ -13,15 +13,19 @@ import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 
 /**
  * A file of a {@link FileDisk}. All reads and writes are positional, so that threads do not share a
  * file position.
  */
-record OpenFile(String name, Path path, FileChannel channel) implements DiskFile {
+record OpenFile(String name, Path path, FileChannel channel, IntSupplier blockBytes)
+    implements DiskFile {
   @Override
   public long size() {
     try {
@@ -40,6 +44,16 @@ record OpenFile(String name, Path path, FileChannel channel) implements DiskFile
       }
     } catch (IOException rejected) {
       throw failed("write to", path, rejected);
+    }
+  }
+
+  @Override
+  public BlockWriter openBlockWriter() {
+    try {
+      return new DirectWriter(
+          this, path, DirectFile.channel(path, StandardOpenOption.WRITE), blockBytes.getAsInt());
+    } catch (NoSuchFileException deleted) {
+      return this::write;
     }
   }
 

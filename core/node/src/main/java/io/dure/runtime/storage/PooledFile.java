@@ -115,14 +115,26 @@ final class PooledFile implements DiskFile {
     }
   }
 
+  /** The writer keeps the descriptor open. It opens the name only while that is this file's. */
   @Override
-  public void preallocate(long size) {
+  public BlockWriter openBlockWriter() {
     DiskFile file = begin();
-    try {
-      file.preallocate(size);
-    } finally {
-      endChange();
+    BlockWriter writer;
+    synchronized (this) {
+      writer = state == State.POOLED ? file.openBlockWriter() : file::write;
     }
+    return new BlockWriter() {
+      @Override
+      public void write(long position, List<ByteBuffer> blocks) {
+        writer.write(position, blocks);
+      }
+
+      @Override
+      public void close() {
+        writer.close();
+        endChange();
+      }
+    };
   }
 
   @Override

@@ -5,31 +5,20 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file that is locked while asynchronous writes to a data directory may be in progress. Such a
- * write can outlive a killed process and its lock on the directory, and would then overwrite what
- * the next process has recovered or appended.
+ * The file that a broker of release 0.4.0 or earlier locks while its io_uring writes may be in
+ * progress. Such a write can outlive a killed process and its lock on the directory, and would then
+ * overwrite what the next process has recovered or appended.
  */
-public final class WritesLock {
+final class WritesLock {
   private static final Logger LOG = LoggerFactory.getLogger(WritesLock.class);
 
   static final String NAME = ".lock.writes";
 
   private WritesLock() {}
-
-  /** Returns the file, which is created if necessary, or empty if that fails. */
-  public static Optional<Path> create(Path root) {
-    try {
-      return Optional.of(Files.write(root.resolve(NAME), new byte[0]));
-    } catch (IOException e) {
-      LOG.warn("{}", FileErrors.failed("create", root.resolve(NAME), e).getMessage());
-      return Optional.empty();
-    }
-  }
 
   /** Blocks until the writes of earlier processes have ended. Requires the directory's lock. */
   static void awaitRelease(Path root) throws IOException {

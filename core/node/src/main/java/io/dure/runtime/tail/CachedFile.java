@@ -20,16 +20,28 @@ import java.util.function.Function;
  */
 final class CachedFile implements TailCachedFile {
   private final DiskFile file;
+  private final ChunkPool pool;
+  private final Readers readers;
+
+  /** The position from which bytes have passed through the cache. */
+  private final long firstCached;
 
   /** By {@link Chunk#from}. Each has a reference for this map, and no two overlap. */
   private final ConcurrentNavigableMap<Long, Chunk> chunks = new ConcurrentSkipListMap<>();
 
-  private CachedFile(DiskFile file) {
+  private CachedFile(DiskFile file, ChunkPool pool, Readers readers, long firstCached) {
     this.file = file;
+    this.pool = pool;
+    this.readers = readers;
+    this.firstCached = firstCached;
   }
 
-  static CachedFile of(DiskFile file) {
-    return file instanceof CachedFile cached ? cached : new CachedFile(file);
+  static CachedFile of(DiskFile file, ChunkPool pool, Readers readers, long end) {
+    return file instanceof CachedFile cached ? cached : new CachedFile(file, pool, readers, end);
+  }
+
+  Readers readers() {
+    return readers;
   }
 
   /** Returns the file without the cached parts. */
@@ -115,8 +127,12 @@ final class CachedFile implements TailCachedFile {
     return true;
   }
 
+  /** Readers ask this before they read, so it also tells the pool how far they are behind. */
   @Override
   public boolean isCached(long position, long count) {
+    if (position >= firstCached) {
+      pool.onRead(readers, chunkAt(position));
+    }
     long limit = position + count;
     for (long at = position; at < limit; ) {
       Optional<Chunk> chunk = chunkAt(at);

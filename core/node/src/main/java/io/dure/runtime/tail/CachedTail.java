@@ -1,8 +1,8 @@
 package io.dure.runtime.tail;
 
 import io.dure.base.Check;
-import io.dure.base.Disk;
 import io.dure.base.DiskException;
+import io.dure.base.DiskFile;
 import io.dure.log.segment.BufferedTail;
 import io.dure.log.segment.TailCachedFile;
 import java.nio.ByteBuffer;
@@ -15,8 +15,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * A {@link BufferedTail} in the memory of a {@link TailCache}. The event loop appends, the event
- * loop or a flush thread writes, and any thread reads through the {@link CachedFile}.
+ * A {@link BufferedTail} in the memory of a {@link TailCache}. The event loop appends, a flush
+ * thread writes, and any thread reads through the {@link CachedFile}.
  *
  * <p>Invariants: {@link #chunks} hold all bytes from the start of the block that contains {@code
  * written} to the end, and the file holds all bytes below {@code written}. Bytes in the chunks
@@ -24,7 +24,7 @@ import java.util.function.Function;
  */
 final class CachedTail implements BufferedTail {
   /** The maximum size of one write, which limits how long {@link #stop} waits for the disk. */
-  private static final int MAX_WRITE_CHUNKS = 8;
+  private static final int MAX_WRITE_BYTES = 2 << 20;
 
   private static final ByteBuffer NO_BYTES = ByteBuffer.allocate(0);
 
@@ -32,7 +32,6 @@ final class CachedTail implements BufferedTail {
   private final CachedFile file;
   private final BooleanSupplier isRead;
   private final int blockBytes;
-  private final int chunkBytes;
 
   /** Held while the file is modified. It is fair, so that a long flush does not starve the loop. */
   private final ReentrantLock writing = new ReentrantLock(true);
@@ -43,12 +42,7 @@ final class CachedTail implements BufferedTail {
   /** The chunks that cannot be evicted yet. Each has a reference for this queue. */
   private final ArrayDeque<Chunk> chunks = new ArrayDeque<>();
 
-  /** The memory in which the last, incomplete block is padded. Guarded by {@link #writing}. */
-  private final ByteBuffer scratch;
-
-  /** Guarded by {@link #writing}. */
-  private final TailWriter writer;
-
+  private int lastChunkBytes;
   private long end;
   private boolean keepsChunks;
 
@@ -58,32 +52,20 @@ final class CachedTail implements BufferedTail {
 
   /**
    * @param first the memory for the first chunk, which the caller frees if this constructor throws
-   * @param scratch one block
    * @param isRead see {@link TailCache#source}
    */
   CachedTail(
-      TailCache cache,
-      Disk disk,
-      CachedFile file,
-      long end,
-      ChunkPool.Unit first,
-      ByteBuffer scratch,
-      BooleanSupplier isRead) {
+      TailCache cache, CachedFile file, long end, ChunkPool.Unit first, BooleanSupplier isRead) {
     this.cache = cache;
     this.file = file;
     this.isRead = isRead;
-    this.blockBytes = scratch.capacity();
-    this.chunkBytes = first.memory().capacity();
-    this.scratch = scratch;
+    this.blockBytes = cache.blockBytes();
     this.written = end;
     this.end = end;
     ByteBuffer head = ByteBuffer.allocate((int) (end - blockStart(end)));
     if (file.read(blockStart(end), head) < head.capacity()) {
       throw DiskException.corrupt(file.name() + " ends before byte " + end);
     }
-    this.writer =
-        new TailWriter(
-            disk, file.name(), cache.settings().preallocatedBytes(), cache.asyncWrites());
     addChunk(first, head.flip());
   }
 
@@ -93,6 +75,7 @@ final class CachedTail implements BufferedTail {
 
   private Chunk addChunk(ChunkPool.Unit unit, ByteBuffer head) {
     var chunk = new Chunk(unit, file, end, head);
+    lastChunkBytes = chunk.capacity();
     chunks.add(chunk);
     file.add(chunk);
     return chunk;
@@ -106,9 +89,9 @@ final class CachedTail implements BufferedTail {
       }
       Check.that(position == end, "an append at %d leaves a gap or overlaps", position);
       int room = chunks.isEmpty() ? 0 : chunks.getLast().room();
-      int needed = Math.ceilDiv(Math.max(0, bytes.remaining() - room), chunkBytes);
-      List<ChunkPool.Unit> more = needed == 0 ? List.of() : cache.take(needed);
-      if (more.size() < needed) {
+      int missing = bytes.remaining() - room;
+      List<ChunkPool.Unit> more = missing > 0 ? cache.take(missing, lastChunkBytes) : List.of();
+      if (missing > 0 && more.isEmpty()) {
         return false;
       }
       keepsChunks = isRead.getAsBoolean();
@@ -120,11 +103,6 @@ final class CachedTail implements BufferedTail {
       more.forEach(unit -> appendTo(addChunk(unit, NO_BYTES), rest));
       return true;
     }
-  }
-
-  @Override
-  public boolean bypassesPageCache() {
-    return true;
   }
 
   private void appendTo(Chunk chunk, ByteBuffer bytes) {
@@ -142,23 +120,15 @@ final class CachedTail implements BufferedTail {
       covered = writeNext(target);
     } while (covered < target);
     file.flush();
-    writing.lock();
-    try {
-      writer.onFlushed(covered);
-    } finally {
-      writing.unlock();
-    }
   }
 
   /** Writes the next blocks below {@code target}, if any. Returns the end of the written bytes. */
   private long writeNext(long target) {
     writing.lock();
     try {
-      settle();
-      writer.throwIfFailed();
       if (written < target) {
-        long to = Math.min(end(), maxWriteEnd());
-        writer.write(blockStart(written), blocksBelow(to), to);
+        long to = Math.min(end(), blockStart(written) + MAX_WRITE_BYTES);
+        cache.withScratch(scratch -> writeBlocks(to, scratch));
         advanceTo(to);
       }
       return written;
@@ -167,36 +137,16 @@ final class CachedTail implements BufferedTail {
     }
   }
 
-  @Override
-  public void flushAsync(Runnable durable, Runnable otherwise) {
-    writing.lock();
-    try {
-      long to = end();
-      if (to <= maxWriteEnd() && writer.canStart(written, to)) {
-        Runnable ended = () -> (isDurable(to) ? durable : otherwise).run();
-        writer.start(blockStart(written), blocksBelow(to), to, ended);
-        return;
-      }
-    } finally {
-      writing.unlock();
+  /** Writes the whole blocks that contain the unwritten bytes below {@code to}. */
+  private void writeBlocks(long to, ByteBuffer scratch) {
+    List<ByteBuffer> blocks;
+    synchronized (memory) {
+      blocks = slices(blockStart(written), blockStart(to));
+      slices(blockStart(to), to).forEach(last -> blocks.add(padded(last, scratch)));
     }
-    otherwise.run();
-  }
-
-  private boolean isDurable(long position) {
-    writing.lock();
-    try {
-      return settle() >= position;
-    } finally {
-      writing.unlock();
+    try (DiskFile.BlockWriter writer = file.stored().openBlockWriter()) {
+      writer.write(blockStart(written), blocks);
     }
-  }
-
-  /** Waits for an asynchronous write, and returns the end of the durable bytes. */
-  private long settle() {
-    long durable = writer.settle();
-    advanceTo(durable);
-    return durable;
   }
 
   private void advanceTo(long position) {
@@ -205,7 +155,8 @@ final class CachedTail implements BufferedTail {
         cache.addUnwritten(written - position);
         written = position;
       }
-      while (!chunks.isEmpty() && chunks.element().start() + chunkBytes <= written) {
+      while (!chunks.isEmpty()
+          && chunks.element().start() + chunks.element().capacity() <= written) {
         cache.onWritten(chunks.remove(), keepsChunks);
       }
     }
@@ -214,19 +165,6 @@ final class CachedTail implements BufferedTail {
   private long end() {
     synchronized (memory) {
       return end;
-    }
-  }
-
-  private long maxWriteEnd() {
-    return blockStart(written) + ((long) MAX_WRITE_CHUNKS * chunkBytes);
-  }
-
-  /** Returns the whole blocks that contain the unwritten bytes below {@code to}. */
-  private List<ByteBuffer> blocksBelow(long to) {
-    synchronized (memory) {
-      List<ByteBuffer> parts = slices(blockStart(written), blockStart(to));
-      slices(blockStart(to), to).forEach(last -> parts.add(padded(last)));
-      return parts;
     }
   }
 
@@ -248,8 +186,8 @@ final class CachedTail implements BufferedTail {
    * holds older data or half of the next append, which recovery would take for damage or for
    * records.
    */
-  private ByteBuffer padded(ByteBuffer last) {
-    ByteBuffer block = scratch.duplicate().put(last);
+  private static ByteBuffer padded(ByteBuffer last, ByteBuffer scratch) {
+    ByteBuffer block = scratch.clear().put(last);
     return block.put(new byte[block.remaining()]).flip();
   }
 
@@ -262,7 +200,6 @@ final class CachedTail implements BufferedTail {
   private void stopAfter(Runnable lastWrite) {
     writing.lock();
     try {
-      settle();
       synchronized (memory) {
         if (stopped) {
           return;
@@ -273,8 +210,7 @@ final class CachedTail implements BufferedTail {
         chunks.forEach(last -> cache.onWritten(last, keepsChunks));
         chunks.clear();
       }
-      cache.onStopped(scratch);
-      writer.close();
+      cache.onStopped();
     } finally {
       writing.unlock();
     }

@@ -16,6 +16,9 @@ final class Chunk {
   private final AtomicInteger references = new AtomicInteger(1);
   private volatile long end;
 
+  /** The position in the pool's order of eviction. Guarded by the pool. */
+  private long keptAt = Long.MAX_VALUE;
+
   /**
    * Creates a chunk with one reference, which belongs to the caller.
    *
@@ -36,6 +39,22 @@ final class Chunk {
     return unit;
   }
 
+  Readers readers() {
+    return file.readers();
+  }
+
+  int capacity() {
+    return unit.memory().capacity();
+  }
+
+  long keptAt() {
+    return keptAt;
+  }
+
+  void onKept(long position) {
+    keptAt = position;
+  }
+
   /** Returns the block-aligned file position of the first byte. */
   long start() {
     return start;
@@ -51,7 +70,7 @@ final class Chunk {
 
   /** Returns the number of bytes that can still be appended. */
   int room() {
-    return unit.memory().capacity() - (int) (end - start);
+    return capacity() - (int) (end - start);
   }
 
   /** Copies as many bytes as fit, and advances the position of {@code bytes}. */

@@ -11,14 +11,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The memory of a {@link TailCache}. It has a region of its own, and borrows further regions in the
- * background while it would otherwise evict records that are younger than {@link #KEEP_MS}. Written
- * chunks are evicted oldest first. A borrowed region is returned when it has not been needed for
- * that time, or when the machine needs it. Thread-safe.
+ * The memory of a {@link TailCache}. It has a region of its own, in which written chunks are
+ * evicted oldest first. While the readers of a log are too far behind for that region, the pool
+ * borrows further ones in the background, to keep its records of the last {@link #KEEP_MS}. A
+ * borrowed region is returned when it has not been needed for that time, or when the machine needs
+ * it. Thread-safe.
  */
 public final class ChunkPool {
   /** Covers the restart of a consumer, and the session timeout of one that has crashed. */
   static final long KEEP_MS = 60_000;
+
+  /**
+   * How long the pool borrows for a log after a reader was behind. Covers consumers that run in
+   * bursts.
+   */
+  static final long BORROW_MS = 5 * KEEP_MS;
 
   /** How often a pool with borrowed memory asks whether the machine needs it. */
   static final long REVIEW_MS = 1_000;
@@ -26,30 +33,19 @@ public final class ChunkPool {
   /** Borrowing starts while the free chunks still cover this many regions. */
   private static final int REGIONS_AHEAD = 2;
 
-  /** The memory of one chunk. */
-  record Unit(ChunkPool pool, Region region, ByteBuffer memory) {
+  /** This many chunks stay free, so that small free runs can join into a large one. */
+  private static final int FREE_CHUNKS = 8;
+
+  /** The memory of one chunk, which begins at a slot of a region. */
+  record Unit(ChunkPool pool, Region region, int slot, ByteBuffer memory) {
     void free() {
       pool.free(this);
     }
   }
 
-  static final class Region {
-    private final ByteBuffer memory;
-    private final ArrayDeque<Unit> free = new ArrayDeque<>();
-    private int units;
-    private long lastTakenMs;
-
-    /** Whether the region is returned as soon as all of its units are free. */
-    private boolean isLeaving;
-
-    private Region(ByteBuffer memory) {
-      this.memory = memory;
-    }
-  }
-
   private record Kept(Chunk chunk, long sinceMs) {}
 
-  private final int chunkBytes;
+  private final int slotBytes;
   private final SpareMemory spare;
   private final Loop loop;
   private final Clock clock;
@@ -61,10 +57,16 @@ public final class ChunkPool {
   /** The chunks that are in their files, oldest first. Some may already have been evicted. */
   private final ArrayDeque<Kept> kept = new ArrayDeque<>(0);
 
-  /** The free units of the regions that are not leaving. */
-  private int freeUnits;
+  /** The free slots of the regions that are not leaving. */
+  private int freeSlots;
 
-  private int units;
+  private int slots;
+
+  /** The size of all chunks that were ever kept, by which the distance of a reader is measured. */
+  private long keptBytes;
+
+  /** The latest time until which any log is read behind. */
+  private long borrowsUntilMs = Long.MIN_VALUE;
 
   private boolean isBorrowing;
   private long refusedUntilMs = Long.MIN_VALUE;
@@ -75,8 +77,8 @@ public final class ChunkPool {
    *     works
    */
   public ChunkPool(
-      int chunkBytes, SpareMemory spare, Loop loop, Clock clock, FlushQueue background) {
-    this.chunkBytes = chunkBytes;
+      int slotBytes, SpareMemory spare, Loop loop, Clock clock, FlushQueue background) {
+    this.slotBytes = slotBytes;
     this.spare = spare;
     this.loop = loop;
     this.clock = clock;
@@ -85,63 +87,77 @@ public final class ChunkPool {
 
   /** Adds memory. The first region is the pool's own, and the others are borrowed. */
   synchronized void addRegion(ByteBuffer memory) {
-    var region = new Region(memory);
-    region.units = memory.capacity() / chunkBytes;
-    region.lastTakenMs = clock.nowMs();
-    for (int i = 0; i < region.units; i++) {
-      region.free.add(new Unit(this, region, memory.slice(i * chunkBytes, chunkBytes)));
-    }
+    var region = new Region(memory, slotBytes, clock.nowMs());
     regions.add(region);
-    units += region.units;
-    freeUnits += region.units;
+    slots += region.slots;
+    freeSlots += region.slots;
   }
 
-  /** Returns {@code count} units, or none if too many are unwritten or being read. */
-  synchronized List<Unit> take(int count) {
+  /**
+   * Returns the largest available unit between two sizes, which are powers of two. Empty if too
+   * many are unwritten or being read.
+   */
+  synchronized Optional<Unit> take(int minBytes, int maxBytes) {
     long nowMs = clock.nowMs();
-    borrowIfNeeded(count, nowMs);
-    while (freeUnits < count && !kept.isEmpty()) {
+    int wanted = maxBytes / slotBytes;
+    borrowIfNeeded(wanted, nowMs);
+    int reserve = wanted == 1 ? 1 : Math.clamp(slots / FREE_CHUNKS, wanted, FREE_CHUNKS * wanted);
+    while (freeSlots < reserve && !kept.isEmpty()) {
       kept.remove().chunk().evict();
     }
-    if (freeUnits < count) {
-      return List.of();
-    }
-    List<Unit> taken = new ArrayList<>(count);
-    for (int i = 0; taken.size() < count; i++) {
-      Region region = regions.get(i);
-      while (!region.isLeaving && !region.free.isEmpty() && taken.size() < count) {
-        taken.add(region.free.pop());
-        region.lastTakenMs = nowMs;
+    for (int count = wanted; count * slotBytes >= minBytes; count /= 2) {
+      for (Region region : regions) {
+        int slot = region.isLeaving ? -1 : region.take(count);
+        if (slot >= 0) {
+          region.lastTakenMs = nowMs;
+          freeSlots -= count;
+          ByteBuffer memory = region.memory.slice(slot * slotBytes, count * slotBytes);
+          return Optional.of(new Unit(this, region, slot, memory));
+        }
       }
     }
-    freeUnits -= count;
-    return taken;
+    return Optional.empty();
   }
 
   private synchronized void free(Unit unit) {
-    unit.region().free.push(unit);
-    freeUnits += unit.region().isLeaving ? 0 : 1;
+    int count = unit.memory().capacity() / slotBytes;
+    unit.region().free(unit.slot(), count);
+    freeSlots += unit.region().isLeaving ? 0 : count;
   }
 
   /** Allows the eviction of a chunk, whose bytes must all be in its file. */
   synchronized void keep(Chunk chunk) {
+    keptBytes += chunk.capacity();
+    chunk.onKept(keptBytes);
     kept.add(new Kept(chunk, clock.nowMs()));
-    if (kept.size() > 2 * units) {
+    if (kept.size() > 2 * slots) {
       kept.removeIf(it -> it.chunk().isReleased()); // their files were closed or changed
+    }
+  }
+
+  /** Records a read that starts in a chunk, or in bytes that were evicted. */
+  synchronized void onRead(Readers readers, Optional<Chunk> first) {
+    long halfOfOwnBytes = regions.getFirst().memory.capacity() / 2;
+    if (first.isEmpty() || first.get().keptAt() < keptBytes - halfOfOwnBytes) {
+      borrowsUntilMs = clock.nowMs() + BORROW_MS;
+      readers.onBehind(borrowsUntilMs);
     }
   }
 
   /** Returns the size of the pool, including borrowed memory. */
   synchronized long bytes() {
-    return (long) units * chunkBytes;
+    return (long) slots * slotBytes;
   }
 
   // ---- borrowing ----
 
   private void borrowIfNeeded(int count, long nowMs) {
     boolean isShort =
-        (long) (freeUnits - count) * chunkBytes < REGIONS_AHEAD * (long) spare.regionBytes();
-    boolean isOldestNeeded = !kept.isEmpty() && !isExpired(kept.element().sinceMs(), nowMs);
+        (long) (freeSlots - count) * slotBytes < REGIONS_AHEAD * (long) spare.regionBytes();
+    boolean isOldestNeeded =
+        !kept.isEmpty()
+            && kept.element().chunk().readers().areBehind(nowMs)
+            && !isExpired(kept.element().sinceMs(), nowMs);
     if (isShort
         && isOldestNeeded
         && spare.regionBytes() > 0
@@ -174,9 +190,11 @@ public final class ChunkPool {
     long leavingBytes = 0;
     for (Region region : borrowed.reversed()) {
       if (!region.isLeaving
-          && (leavingBytes < excessBytes || isExpired(region.lastTakenMs, nowMs))) {
+          && (leavingBytes < excessBytes
+              || nowMs >= borrowsUntilMs
+              || isExpired(region.lastTakenMs, nowMs))) {
         region.isLeaving = true;
-        freeUnits -= region.free.size();
+        freeSlots -= region.freeSlots();
       }
       leavingBytes += region.isLeaving ? region.memory.capacity() : 0;
     }
@@ -192,9 +210,9 @@ public final class ChunkPool {
     kept.stream().map(Kept::chunk).filter(ChunkPool::isLeaving).forEach(Chunk::evict);
     kept.removeIf(it -> isLeaving(it.chunk()));
     List<Region> empty =
-        borrowed.stream().filter(it -> it.isLeaving && it.free.size() == it.units).toList();
+        borrowed.stream().filter(it -> it.isLeaving && it.freeSlots() == it.slots).toList();
     if (borrowed.removeAll(empty)) {
-      units -= empty.stream().mapToInt(it -> it.units).sum();
+      slots -= empty.stream().mapToInt(it -> it.slots).sum();
       background.submit(() -> empty.forEach(it -> spare.giveBack(it.memory)), loop, () -> {});
     }
   }

@@ -2,171 +2,179 @@ package io.dure.runtime.tail;
 
 import io.dure.base.Disk;
 import io.dure.base.DiskException;
-import io.dure.base.DiskFile;
 import io.dure.log.segment.BufferedTail;
-import io.dure.runtime.loop.AsyncWrites;
 import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.settings.DirectSettings;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the newest bytes of the directly written logs of one event loop: until they are written,
- * and afterward for consumers, as long as the {@link ChunkPool} has room. The cache's own memory is
- * allocated in the background when a log first asks for it. Its size limits the number of logs and
- * their unwritten bytes, so borrowed memory can always be returned.
+ * Holds the newest bytes of the busy logs of one event loop: until they are written, and afterward
+ * for consumers, as long as the {@link ChunkPool} has room. The cache's own memory is allocated in
+ * the background when a log first asks for it. Its size limits the number of logs and their
+ * unwritten chunks, so borrowed memory can always be returned.
  *
- * <p>Direct writes begin on the event loop; the other methods may be called on any thread.
+ * <p>Logs begin and append on the event loop; the other methods may be called on any thread.
  */
 public final class TailCache {
   private static final Logger LOG = LoggerFactory.getLogger(TailCache.class);
 
-  /** The cache accepts one log for this many chunks. */
-  private static final int CHUNKS_PER_LOG = 4;
+  /** A chunk is at most this fraction (1/n) of a log's share, because the last one is not full. */
+  private static final int CHUNKS_PER_SHARE = 4;
 
-  private static final long MAX_GATHERED_BYTES = 128L << 20;
+  /** A log begins only if its share holds this many of the smallest chunks. */
+  private static final int MIN_CHUNKS_PER_SHARE = 2;
 
   private final Disk disk;
   private final DirectSettings settings;
-  private final int chunks;
+  private final int ownBytes;
   private final ChunkPool pool;
   private final FlushQueue background;
-  private final AsyncWrites asyncWrites;
-  private final GatherBuffers gatherBuffers;
 
-  /** One block for each further log that may begin. */
-  private final ArrayDeque<ByteBuffer> scratchBlocks = new ArrayDeque<>(0);
+  /** At most one block for each flush thread. */
+  private final Queue<ByteBuffer> scratchBlocks = new ConcurrentLinkedQueue<>();
 
   /** Kept outside the tails, whose locks may be held while the disk stalls. */
   private final AtomicLong unwrittenBytes = new AtomicLong();
 
-  /** The chunks that were taken and have not been written completely. */
-  private final AtomicInteger unwrittenChunks = new AtomicInteger();
+  /** The size of the chunks that were taken and have not been written completely. */
+  private final AtomicLong heldBytes = new AtomicLong();
 
-  private boolean requested;
-  private int logs;
+  private final AtomicInteger logs = new AtomicInteger();
+
+  private boolean isRequested;
+
+  /** The block size of the disk; 0 until the memory is allocated. */
+  private volatile int blockBytes;
 
   /** Creates a cache with {@code bytes} of its own, without allocating them. */
   public TailCache(
-      Disk disk,
-      DirectSettings settings,
-      long bytes,
-      ChunkPool pool,
-      FlushQueue background,
-      AsyncWrites asyncWrites) {
+      Disk disk, DirectSettings settings, long bytes, ChunkPool pool, FlushQueue background) {
     this.disk = disk;
     this.settings = settings;
-    this.chunks = (int) (Math.min(bytes, 1L << 30) / settings.chunkBytes());
+    int chunks = (int) (Math.min(bytes, 1L << 30) / settings.maxChunkBytes());
+    this.ownBytes = chunks < CHUNKS_PER_SHARE ? 0 : chunks * settings.maxChunkBytes();
     this.pool = pool;
     this.background = background;
-    this.asyncWrites = asyncWrites;
-    this.gatherBuffers =
-        new GatherBuffers(
-            Math.min(bytes, MAX_GATHERED_BYTES),
-            settings.gatheredBytes(),
-            unwrittenBytes::addAndGet);
-  }
-
-  /** Returns the number of logs that the caches of all event loops accept together. */
-  public static int maxLogs(DirectSettings settings) {
-    return Math.clamp(
-        settings.cacheBytes() / settings.chunkBytes() / CHUNKS_PER_LOG, 0, Integer.MAX_VALUE);
-  }
-
-  /** Returns the means for a journaled log to gather its appends. */
-  public BufferedTail.Source gathering() {
-    return gatherBuffers;
-  }
-
-  /** Returns whether another log may begin. The first call starts the allocation. */
-  public synchronized boolean hasRoom() {
-    if (!requested && chunks >= CHUNKS_PER_LOG) {
-      requested = true;
-      background.submit(this::allocate, Runnable::run, () -> {});
-    }
-    return !scratchBlocks.isEmpty();
   }
 
   private void allocate() {
-    int chunksBytes = chunks * settings.chunkBytes();
-    int maxLogs = chunks / CHUNKS_PER_LOG;
     int block = disk.directBlockBytes().orElse(0);
     Optional<ByteBuffer> memory =
-        block > 0 && settings.chunkBytes() % block == 0
-            ? disk.allocateBlocks(chunksBytes + (maxLogs * block))
+        block > 0 && settings.maxChunkBytes() % block == 0
+            ? disk.allocateBlocks(ownBytes)
             : Optional.empty();
     if (memory.isEmpty()) {
       LOG.info("direct writes are not available; all logs are written through the page cache");
       return;
     }
-    asyncWrites.prepare();
-    pool.addRegion(memory.get().slice(0, chunksBytes));
-    synchronized (this) {
-      for (int i = 0; i < maxLogs; i++) {
-        scratchBlocks.add(memory.get().slice(chunksBytes + (i * block), block));
-      }
-    }
+    pool.addRegion(memory.get());
+    blockBytes = block;
   }
 
   /**
-   * Returns the means for one log to begin direct writes.
+   * Returns the means for one log to use the cache.
    *
    * @param isRead whether consumers read this replica; evaluated at each append. The records of
    *     other replicas leave the cache as soon as they are written
    */
   public BufferedTail.Source source(BooleanSupplier isRead) {
-    return (file, end) -> begin(file, end, isRead);
+    if (!isRequested && ownBytes > 0) {
+      isRequested = true;
+      background.submit(this::allocate, Runnable::run, () -> {});
+    }
+    var readers = new Readers();
+    return (file, end) -> begin(CachedFile.of(file, pool, readers, end), end, isRead);
   }
 
-  private Optional<BufferedTail> begin(DiskFile file, long end, BooleanSupplier isRead) {
-    List<ChunkPool.Unit> first = hasRoom() && disk.canOpenFiles() ? take(1) : List.of();
+  /** A quarter stays free for the logs that have begun, so that they do not displace each other. */
+  private boolean hasRoom() {
+    return blockBytes > 0
+        && logs.get() < ownBytes / minChunkBytes() / MIN_CHUNKS_PER_SHARE
+        && heldBytes.get() < ownBytes - ownBytes / 4;
+  }
+
+  private int minChunkBytes() {
+    return Math.max(settings.minChunkBytes(), blockBytes);
+  }
+
+  private Optional<BufferedTail> begin(CachedFile file, long end, BooleanSupplier isRead) {
+    List<ChunkPool.Unit> first = hasRoom() ? take(1, 0) : List.of();
     if (first.isEmpty()) {
       return Optional.empty();
     }
-    ByteBuffer scratch = onBegun();
     try {
-      return Optional.of(
-          new CachedTail(this, disk, CachedFile.of(file), end, first.getFirst(), scratch, isRead));
+      var tail = new CachedTail(this, file, end, first.getFirst(), isRead);
+      logs.incrementAndGet();
+      return Optional.of(tail);
     } catch (DiskException e) {
       // A lasting failure is reported by the write through the page cache, or by the scrubber.
-      unwrittenChunks.decrementAndGet();
-      first.getFirst().free();
-      onStopped(scratch);
+      giveBack(first);
       return Optional.empty();
     }
   }
 
-  private synchronized ByteBuffer onBegun() {
-    logs++;
-    return scratchBlocks.pop();
+  void onStopped() {
+    logs.decrementAndGet();
   }
 
-  synchronized void onStopped(ByteBuffer scratch) {
-    logs--;
-    scratchBlocks.push(scratch);
+  int blockBytes() {
+    return blockBytes;
   }
 
-  AsyncWrites asyncWrites() {
-    return asyncWrites;
-  }
-
-  DirectSettings settings() {
-    return settings;
-  }
-
-  /** Returns the memory for {@code count} chunks, or none if too many are not written yet. */
-  List<ChunkPool.Unit> take(int count) {
-    List<ChunkPool.Unit> taken =
-        unwrittenChunks.get() + count <= chunks ? pool.take(count) : List.of();
-    unwrittenChunks.addAndGet(taken.size());
+  /**
+   * Returns the memory for the next {@code bytes} of a log, or none if too much is not written yet.
+   * The chunks of a log double in size, so a slow one holds little.
+   */
+  List<ChunkPool.Unit> take(int bytes, int previousChunkBytes) {
+    int share = Integer.highestOneBit(ownBytes / CHUNKS_PER_SHARE / Math.max(1, logs.get()));
+    int largest = Math.clamp(share, minChunkBytes(), settings.maxChunkBytes());
+    List<ChunkPool.Unit> taken = new ArrayList<>(2);
+    for (int size = previousChunkBytes, missing = bytes; missing > 0; missing -= size) {
+      size = Math.clamp(2L * size, minChunkBytes(), largest);
+      Optional<ChunkPool.Unit> next =
+          heldBytes.get() + size <= ownBytes ? pool.take(minChunkBytes(), size) : Optional.empty();
+      if (next.isEmpty()) {
+        giveBack(taken);
+        return List.of();
+      }
+      size = next.get().memory().capacity();
+      heldBytes.addAndGet(size);
+      taken.add(next.get());
+    }
     return taken;
+  }
+
+  private void giveBack(List<ChunkPool.Unit> unused) {
+    for (ChunkPool.Unit unit : unused) {
+      heldBytes.addAndGet(-unit.memory().capacity());
+      unit.free();
+    }
+  }
+
+  /** Lends one aligned block to a task. */
+  void withScratch(Consumer<ByteBuffer> task) {
+    ByteBuffer block =
+        Optional.ofNullable(scratchBlocks.poll())
+            .orElseGet(() ->
+                ByteBuffer.allocateDirect(2 * blockBytes)
+                    .alignedSlice(blockBytes)
+                    .slice(0, blockBytes));
+    try {
+      task.accept(block);
+    } finally {
+      scratchBlocks.add(block);
+    }
   }
 
   /** Takes over the caller's reference to a chunk that needs no further write. */
@@ -177,7 +185,7 @@ public final class TailCache {
       chunk.evict();
     }
     chunk.release();
-    unwrittenChunks.decrementAndGet();
+    heldBytes.addAndGet(-chunk.capacity());
   }
 
   void addUnwritten(long bytes) {
@@ -189,13 +197,18 @@ public final class TailCache {
     return unwrittenBytes.get();
   }
 
+  /** Returns the size of the cache's own memory, or 0 while it has none. */
+  public int ownBytes() {
+    return blockBytes > 0 ? ownBytes : 0;
+  }
+
   /** Returns the size of the cache, including borrowed memory. */
   public long bytes() {
     return pool.bytes();
   }
 
-  /** Returns the number of logs that are written directly. */
-  public synchronized int logs() {
-    return logs;
+  /** Returns the number of logs that use the cache. */
+  public int logs() {
+    return logs.get();
   }
 }

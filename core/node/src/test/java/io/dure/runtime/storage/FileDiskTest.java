@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,11 +51,12 @@ class FileDiskTest {
     for (int i = 0; i < blocks.limit(); i++) {
       blocks.put(i, (byte) (i / 4096 + 1));
     }
-    try (DiskFile file = disk.openForBlocks("blocks")) {
-      file.write(4096, blocks.slice(0, 3 * 4096));
-      file.write(2 * 4096, blocks.slice(0, 4096));
-      file.write(5_000, ByteBuffer.wrap(new byte[] {7}));
-      file.write(4 * 4096, blocks.slice(10, 6000));
+    try (DiskFile file = disk.open("blocks");
+        var writer = file.openBlockWriter()) {
+      writer.write(4096, List.of(blocks.slice(0, 3 * 4096)));
+      writer.write(2 * 4096, List.of(blocks.slice(0, 4096)));
+      writer.write(5_000, List.of(ByteBuffer.wrap(new byte[] {7})));
+      writer.write(4 * 4096, List.of(blocks.slice(10, 6000)));
       file.flush();
       assertThat(file.size()).isEqualTo(4 * 4096 + 6000);
     }

@@ -3,11 +3,8 @@ package io.dure.runtime.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,16 +22,8 @@ class LinuxCallsTest {
   }
 
   @Test
-  void preallocationExtendsAFileWithZerosAndKeepsItsBytes() throws IOException {
-    Path file = Files.write(directory.resolve("a"), new byte[] {1, 2, 3});
-    assumeTrue(linux().preallocate(file, 0, 10_000), "the file system supports fallocate");
-    assertThat(Files.readAllBytes(file)).isEqualTo(Arrays.copyOf(new byte[] {1, 2, 3}, 10_000));
-  }
-
-  @Test
   void missingFileIsNeitherCreatedNorAnError() {
     Path missing = directory.resolve("missing");
-    assertThat(linux().preallocate(missing, 0, 1)).isFalse();
     assertThat(linux().syncFileSystem(missing)).isFalse();
     assertThat(missing).doesNotExist();
     assertThat(linux().syncFileSystem(directory)).isTrue();

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -105,8 +106,9 @@ class ReplacedDirectoryTest {
   private static void changeEverything(FileDisk disk) {
     assertThat(disk.list("")).isEmpty();
     disk.createDirectory("orders-0");
-    try (DiskFile file = disk.openForBlocks("orders-0/file")) {
-      file.write(0, ByteBuffer.allocate(1));
+    try (DiskFile file = disk.open("orders-0/file");
+        var blocks = file.openBlockWriter()) {
+      blocks.write(0, List.of(ByteBuffer.allocate(1)));
     }
     disk.rename("orders-0", "renamed");
     disk.delete("states");

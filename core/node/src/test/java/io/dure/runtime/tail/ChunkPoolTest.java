@@ -5,7 +5,6 @@ import static io.dure.runtime.tail.TailCacheTest.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.log.segment.BufferedTail;
-import io.dure.runtime.loop.AsyncWrites;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
 import io.dure.sim.SimScheduler;
@@ -21,17 +20,18 @@ class ChunkPoolTest {
   private final SimScheduler time = new SimScheduler();
   private long spareBytes = 1_000L * CHUNK;
   private final SimSpareMemory spare = new SimSpareMemory(REGION, () -> spareBytes);
-  private final BufferedTail tail =
-      TailCaches.of(disk, CHUNK, 8, AsyncWrites.NONE, spare, time)
-          .source(() -> true)
-          .begin(disk.open("a"), 0)
-          .orElseThrow();
+  private final TailCache cache = TailCaches.of(disk, CHUNK, CHUNK, 8, spare, time);
+  private final BufferedTail tail = cache.source(() -> true).begin(disk.open("a"), 0).orElseThrow();
   private long end;
+  private boolean isReadBehind = true;
 
   private void write(int chunks, long pauseMs) {
     for (int i = 0; i < chunks; i++) {
       append(CHUNK);
       tail.flush();
+      if (isReadBehind) {
+        tail.isCached(Math.max(0, end - 6 * CHUNK), 1);
+      }
       pass(pauseMs);
     }
   }
@@ -50,6 +50,38 @@ class ChunkPoolTest {
     write(300, 1_000);
     assertThat(tail.holds(end - (59 * CHUNK), 59 * CHUNK)).isTrue();
     assertThat(spare.lentBytes()).isLessThan(62L * CHUNK);
+  }
+
+  @Test
+  void nothingIsBorrowedForReadersAtTheEnd() {
+    isReadBehind = false;
+    for (int i = 0; i < 100; i++) {
+      write(1, 10);
+      assertThat(tail.isCached(end - CHUNK, CHUNK)).isTrue();
+    }
+    assertThat(spare.lentBytes()).isZero();
+  }
+
+  @Test
+  void nothingIsBorrowedBecauseOfTheReadersOfAnotherLog() {
+    BufferedTail other = cache.source(() -> true).begin(disk.open("b"), 0).orElseThrow();
+    assertThat(other.append(0, content(0, CHUNK))).isTrue();
+    other.flush();
+    isReadBehind = false;
+    write(20, 10);
+    assertThat(other.holds(0, 1)).isFalse();
+    other.isCached(0, 1);
+    write(100, 10);
+    assertThat(spare.lentBytes()).isZero();
+  }
+
+  @Test
+  void memoryIsReturnedWhenNoReaderIsBehindAnyMore() {
+    write(100, 1_000);
+    assertThat(spare.lentBytes()).isPositive();
+    isReadBehind = false;
+    write((int) (ChunkPool.BORROW_MS / 1_000) + 10, 1_000);
+    assertThat(spare.lentBytes()).isZero();
   }
 
   @Test

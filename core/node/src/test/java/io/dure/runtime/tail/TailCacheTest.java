@@ -9,14 +9,17 @@ import io.dure.base.DiskFile;
 import io.dure.base.StoredFile;
 import io.dure.log.segment.BufferedTail;
 import io.dure.runtime.storage.FileDisk;
+import io.dure.runtime.storage.SpareMemory;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
+import io.dure.sim.SimScheduler;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -24,6 +27,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -220,15 +224,37 @@ class TailCacheTest {
 
   @Test
   void cacheLimitsTheNumberOfLogsAndReusesTheMemoryOfStoppedOnes() {
-    for (int i = 0; i < 20; i++) {
-      BufferedTail first = begin("a" + i, 0);
-      BufferedTail second = begin("b" + i, 0);
-      assertThat(cache.hasRoom()).isFalse();
-      append(first, 0, 5 * CHUNK);
-      first.stop();
-      second.close();
+    for (int round = 0; round < 20; round++) {
+      String prefix = round + "-";
+      List<BufferedTail> tails = IntStream.range(0, 4).mapToObj(i -> begin(prefix + i, 0)).toList();
+      assertThat(cache.source(() -> true).begin(disk.open("other"), 0)).isEmpty();
+      append(tails.getFirst(), 0, 5 * CHUNK);
+      tails.getFirst().stop();
+      tails.forEach(BufferedTail::close);
     }
     assertThat(cache.logs()).isZero();
+  }
+
+  @Test
+  void logsOfAllRatesShareTheMemoryWithoutMixingTheirBytes() {
+    TailCache shared =
+        TailCaches.of(disk, CHUNK, 8 * CHUNK, 128, SpareMemory.NONE, new SimScheduler());
+    List<BufferedTail> tails =
+        IntStream.range(0, 6)
+            .mapToObj(i -> shared.source(() -> true).begin(disk.open("f" + i), 0).orElseThrow())
+            .toList();
+    long[] ends = new long[tails.size()];
+    var random = new Random(1);
+    for (int step = 0; step < 2_000; step++) {
+      int log = random.nextInt(tails.size());
+      long from = ends[log];
+      ends[log] += 1 + random.nextInt(100 << log);
+      append(tails.get(log), from, ends[log]);
+      tails.get(step % tails.size()).flush();
+    }
+    for (int log = 0; log < tails.size(); log++) {
+      assertThat(read(tails.get(log), 0, ends[log])).isEqualTo(content(0, ends[log]));
+    }
   }
 
   @Test

@@ -2,8 +2,6 @@ package io.dure.runtime.tail;
 
 import io.dure.base.Clock;
 import io.dure.base.Disk;
-import io.dure.durability.DirectLimits;
-import io.dure.runtime.loop.AsyncWrites;
 import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.settings.DirectSettings;
 import io.dure.runtime.storage.SpareMemory;
@@ -21,18 +19,14 @@ public final class TailCaches {
   private TailCaches() {}
 
   public static TailCache fixed(Disk disk, int chunkBytes, int chunks) {
-    return fixed(disk, chunkBytes, chunks, AsyncWrites.NONE);
-  }
-
-  static TailCache fixed(Disk disk, int chunkBytes, int chunks, AsyncWrites asyncWrites) {
-    return of(disk, chunkBytes, chunks, asyncWrites, SpareMemory.NONE, new SimScheduler());
+    return of(disk, chunkBytes, chunkBytes, chunks, SpareMemory.NONE, new SimScheduler());
   }
 
   static TailCache of(
       Disk disk,
       int chunkBytes,
+      int maxChunkBytes,
       int chunks,
-      AsyncWrites asyncWrites,
       SpareMemory spare,
       SimScheduler time) {
     var clock =
@@ -48,7 +42,7 @@ public final class TailCaches {
           }
         };
     var pool = new ChunkPool(chunkBytes, spare, new SimLoop(time), clock, IMMEDIATE);
-    var settings = new DirectSettings(0, chunkBytes, 8 * chunkBytes, new DirectLimits(1, 1));
-    return new TailCache(disk, settings, (long) chunks * chunkBytes, pool, IMMEDIATE, asyncWrites);
+    var settings = new DirectSettings(0, chunkBytes, maxChunkBytes);
+    return new TailCache(disk, settings, (long) chunks * chunkBytes, pool, IMMEDIATE);
   }
 }

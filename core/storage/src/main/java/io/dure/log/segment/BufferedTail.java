@@ -13,7 +13,7 @@ import java.util.Optional;
  * {@link #resize} and {@link #close} call {@link #stop} first.
  */
 public interface BufferedTail extends TailCachedFile {
-  /** Buffers the appends to the files of one event loop, for direct or for gathered writes. */
+  /** Buffers the appends to the files of one event loop. */
   interface Source {
     /**
      * Returns a view of {@code file} that accepts appends from {@code end}, or empty if no memory
@@ -29,19 +29,6 @@ public interface BufferedTail extends TailCachedFile {
    * @return false if nothing was appended, because no memory is available or the tail is stopped
    */
   boolean append(long position, ByteBuffer bytes);
-
-  /** Returns whether the appends go from this memory straight to the device. */
-  boolean bypassesPageCache();
-
-  /**
-   * Tries to do the work of {@link #flush} without blocking a thread. Called on the event loop,
-   * which then runs exactly one of the callbacks.
-   *
-   * @param durable runs once all bytes that were appended before this call are durable
-   * @param otherwise must call {@link #flush} on a thread that may block, which does the work or
-   *     reports the failure. It may run before this method returns
-   */
-  void flushAsync(Runnable durable, Runnable otherwise);
 
   /**
    * Moves the unwritten appends to the page cache, unless the view is already stopped. Afterward it

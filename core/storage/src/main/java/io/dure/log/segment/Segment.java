@@ -228,9 +228,7 @@ public final class Segment {
   public void append(ByteBuffer bytes, LogSettings settings) {
     used = true;
     if (tail.isPresent() && tail.get().append(sizeBytes, bytes)) {
-      if (tail.get().bypassesPageCache()) {
-        readCheck.onDirectAppend(sizeBytes + bytes.remaining());
-      }
+      readCheck.onDirectAppend(sizeBytes + bytes.remaining());
     } else {
       endBuffering();
       long dataEnd = (long) sizeBytes + bytes.remaining();

@@ -119,7 +119,7 @@ record LoopVolume(Path image, Path path) implements AutoCloseable {
     return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), signature);
   }
 
-  /** The kernel closes the files of a killed process's {@code io_uring} only after its exit. */
+  /** Waits until a killed broker's files are closed. */
   @Override
   public void close() {
     Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> run("umount", path.toString()));

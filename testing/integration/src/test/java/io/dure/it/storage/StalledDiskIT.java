@@ -45,23 +45,16 @@ class StalledDiskIT {
 
   @Test
   void writesContinueAndTheBrokerReturnsWithItsDisk() throws Exception {
-    longestLatencyMs(4, true, true, 100);
+    longestLatencyMs(4, true, 100);
   }
 
   @Tag("soak")
   @ParameterizedTest
-  @CsvSource({
-    "1, true, true", "1, true, false", "1, false, true", "1, false, false",
-    "4, true, true", "4, true, false", "4, false, true", "4, false, false",
-    "8, true, true", "8, true, false", "8, false, true", "8, false, false"
-  })
-  void writesResumeWithinFiveSeconds(int loops, boolean ioUring, boolean controller)
-      throws Exception {
-    long ms = longestLatencyMs(loops, ioUring, controller, 1_000);
+  @CsvSource({"1, true", "1, false", "4, true", "4, false", "8, true", "8, false"})
+  void writesResumeWithinFiveSeconds(int loops, boolean controller) throws Exception {
+    long ms = longestLatencyMs(loops, controller, 1_000);
 
-    System.out.printf(
-        "%d loops, io_uring %b, controller %b: longest latency %d ms%n",
-        loops, ioUring, controller, ms);
+    System.out.printf("%d loops, controller %b: longest latency %d ms%n", loops, controller, ms);
     assertThat(ms).isLessThan(5_000);
   }
 
@@ -95,16 +88,10 @@ class StalledDiskIT {
   }
 
   /** Stalls a disk until {@code records} have been acknowledged without its broker. */
-  private long longestLatencyMs(int loops, boolean ioUring, boolean controller, int records)
-      throws Exception {
+  private long longestLatencyMs(int loops, boolean controller, int records) throws Exception {
     List<LoopVolume> devices = List.of(mountData(1), mountData(2), mountData(3));
     try (var cluster =
-            ClusterFork.start(
-                3,
-                directory,
-                "num.network.threads=" + loops,
-                "log.io.uring.enable=" + ioUring,
-                "console=127.0.0.1:0");
+            ClusterFork.start(3, directory, "num.network.threads=" + loops, "console=127.0.0.1:0");
         var writes = new TimedWrites(cluster, 3);
         Admin admin = cluster.admin()) {
       admin.createTopics(List.of(new NewTopic("t", PARTITIONS, (short) 3))).all().get();
@@ -114,13 +101,6 @@ class StalledDiskIT {
         load.awaitMore(records / 2);
         int leader = admin.describeMetadataQuorum().quorumInfo().get().leaderId();
         int stalled = controller ? leader : 1 + leader % 3;
-        cluster
-            .broker(stalled)
-            .logTail()
-            .lines()
-            .filter(line -> line.contains("io_uring"))
-            .limit(1)
-            .forEach(System.out::println);
         load.startWindow();
         try (var _ = devices.get(stalled - 1).freeze();
             Admin healthy =

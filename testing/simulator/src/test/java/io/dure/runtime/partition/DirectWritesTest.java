@@ -7,7 +7,6 @@ import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.config.StorageKeys;
-import io.dure.durability.DirectLimits;
 import io.dure.runtime.partition.api.LogReading;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
@@ -30,9 +29,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests whole nodes whose logs bypass the page cache. */
 class DirectWritesTest {
-  private static final String SEGMENT = "t-0/00000000000000000000.log";
-  private static final DirectSettings ALWAYS =
-      new DirectSettings(8 << 10, 512, 3_000, new DirectLimits(1, 1));
+
+  private static final DirectSettings ALWAYS = new DirectSettings(8 << 10, 512, 1_024);
   private static final long IDLE_MS = 2_000;
 
   private final List<String> committed = new ArrayList<>();
@@ -84,11 +82,10 @@ class DirectWritesTest {
   }
 
   @Test
-  void acknowledgedRecordsSurviveAPowerLossWithoutTheJournal() {
+  void acknowledgedRecordsSurviveAPowerLoss() {
     start(3, Map.of("internal.segment.bytes", Optional.of("5000")));
     commit(100, 100);
     assertThat(directLogs()).isOne();
-    assertThat(cluster.disk(leader).exists("t-0/unflushed")).isFalse();
     restartAllAfterPowerLoss();
     assertNoRecordIsLost();
   }
@@ -105,11 +102,10 @@ class DirectWritesTest {
   }
 
   @Test
-  void idleLogReleasesItsMemoryAndPreallocatedSpace() {
+  void idleLogReleasesItsMemory() {
     start(1, Map.of());
-    int busyBytes = cluster.disk(leader).contents(SEGMENT).length;
+    assertThat(directLogs()).isOne();
     cluster.runUntil("the log is idle", 20 * IDLE_MS, () -> directLogs() == 0);
-    assertThat(cluster.disk(leader).contents(SEGMENT).length).isLessThan(busyBytes);
     assertNoRecordIsLost();
   }
 
@@ -117,14 +113,15 @@ class DirectWritesTest {
   void failedWriteRejectsTheAppendAndKeepsTheNodeRunning() {
     start(1, Map.of());
     cluster.disk(leader).failWrites("t-0/");
-    assertThat(client.produce(leader, partition, "x")).isInstanceOf(AppendOutcome.Rejected.class);
+    assertThat(client.produce(leader, partition, "x".repeat(100_000)))
+        .isInstanceOf(AppendOutcome.Rejected.class);
     assertThat(cluster.sim(leader).isDead()).isFalse();
   }
 
   @Test
   void unwrittenAppendsCountTowardTheDiskReserve() {
     long reserve = 40_000;
-    var largeCache = new DirectSettings(1 << 20, 4_096, 4_096, new DirectLimits(1, 1));
+    var largeCache = new DirectSettings(1 << 20, 4_096, 4_096);
     start(
         1,
         Map.of(),

@@ -114,7 +114,7 @@ class JournaledRecordsTest {
   }
 
   @Test
-  void gatheredRecordsAreReadAtOnceAndRecoveredAfterAKill() {
+  void cachedRecordsAreReadAtOnceAndRecoveredAfterAKill() {
     start(1);
     NodeId node = cluster.voters().getFirst();
     byte[] before = cluster.disk(node).contents(SEGMENT);
@@ -128,7 +128,7 @@ class JournaledRecordsTest {
   }
 
   @Test
-  void recordsAreNotGatheredWithoutTheJournal() {
+  void recordsAreNotCachedWithoutTheJournal() {
     start(1);
     var change = new Command.ConfigChange("durability", Command.Change.SET, "replicated");
     var alteration =
@@ -230,7 +230,7 @@ class JournaledRecordsTest {
   @Test
   void largeBatchBypassesJournal() {
     start(1);
-    String value = "x".repeat(ALWAYS.entryBytes() / 2);
+    String value = "x".repeat(ALWAYS.entryBytes());
 
     client.produceUntilCommitted(partition(0), value);
 

@@ -7,6 +7,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.config.StorageKeys;
+import io.dure.runtime.settings.DirectSettings;
 import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
@@ -30,6 +31,7 @@ class RestartCostTest {
               Modified.of(settings)
                   .with(NodeSettings::recoveryBacklogBytes, LIMIT)
                   .with(StorageKeys.SCRUB_INTERVAL_MS, 0L)
+                  .with(NodeSettings::direct, DirectSettings.of(0)) // it reads the last block again
                   .get())
           .startAll();
   private final SimClient client = new SimClient(cluster);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.backup.MemoryBuckets;
 import io.dure.base.DiskFile;
-import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.broker.BrokerParts;
@@ -19,8 +18,6 @@ import io.dure.log.settings.LogSettings;
 import io.dure.metadata.ClusterImage;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.partition.NodeProbe;
-import io.dure.runtime.settings.DirectSettings;
-import io.dure.runtime.settings.NodeSettings;
 import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
@@ -87,13 +84,6 @@ final class SizedCluster {
     brokers.setStore(store);
     settings.putAll(CompleteBrokers.AUTHORIZER);
     cluster.voters().forEach(it -> cluster.disk(it).setSegmentDescriptors(SEGMENT_DESCRIPTORS));
-    // A roll frees the preallocated space, which must not be confused with a segment.
-    cluster.withTuning(it ->
-        Modified.of(it)
-            .with(
-                NodeSettings::direct,
-                Modified.of(it.direct()).with(DirectSettings::preallocatedBytes, 4096).get())
-            .get());
     cluster.withSettings(_ -> settings).withSetup(this::onStart).startAll();
     admin.awaitServing();
   }

@@ -2,7 +2,6 @@ package io.dure.sim.node;
 
 import io.dure.base.Modified;
 import io.dure.config.StorageKeys;
-import io.dure.durability.DirectLimits;
 import io.dure.runtime.settings.DirectSettings;
 import io.dure.runtime.settings.JournalSettings;
 import io.dure.runtime.settings.NodeSettings;
@@ -16,18 +15,15 @@ final class NodeConfiguration {
   /** Small journal files, so that they are reused quickly. */
   private static final JournalSettings JOURNAL = new JournalSettings(48 << 10, 2, 400);
 
-  /**
-   * In half of the runs, logs often enter and leave direct writes, and run out of memory for them.
-   * Wherever there is a cache, journaled logs gather their appends.
-   */
+  /** In most runs, journaled logs write from a tail cache, and often run out of its memory. */
   private static final List<DirectSettings> DIRECT =
       List.of(
           DirectSettings.of(0),
           DirectSettings.of(0),
-          new DirectSettings(4 << 10, 512, 700, new DirectLimits(1, Integer.MAX_VALUE)),
-          new DirectSettings(32 << 10, 512, 2_000, new DirectLimits(3, 1)),
-          new DirectSettings(8 << 10, 512, 700, new DirectLimits(2, 200)),
-          new DirectSettings(64 << 10, 1_024, 300, new DirectLimits(8, 250)));
+          new DirectSettings(4 << 10, 512, 512),
+          new DirectSettings(32 << 10, 512, 2_048),
+          new DirectSettings(8 << 10, 512, 1_024),
+          new DirectSettings(64 << 10, 1_024, 4_096));
 
   private final DirectSettings direct;
 
@@ -36,7 +32,7 @@ final class NodeConfiguration {
   }
 
   boolean usesDirectWrites() {
-    return direct.cacheBytes() > 0 && direct.limits().waitingBytes() < Integer.MAX_VALUE;
+    return direct.cacheBytes() > 0;
   }
 
   /**

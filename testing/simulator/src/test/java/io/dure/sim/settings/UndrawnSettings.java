@@ -46,8 +46,7 @@ final class UndrawnSettings {
           keys(
               "Each seed chooses the event loops and direct writes of its simulated machines",
               "num.network.threads",
-              "log.tail.cache.bytes",
-              "log.io.uring.enable"),
+              "log.tail.cache.bytes"),
           keys(
               "The fault injectors set them, because they decide which faults a cluster must survive",
               "durability",

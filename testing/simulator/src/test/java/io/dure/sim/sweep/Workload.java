@@ -1,7 +1,6 @@
 package io.dure.sim.sweep;
 
 import io.dure.base.NodeId;
-import io.dure.durability.DirectLimits;
 import io.dure.runtime.settings.DirectSettings;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +20,9 @@ enum Workload {
   /** Large batches, which bypass the journal and are flushed in the log. */
   FLUSHED,
 
-  /** Large batches, which also bypass the page cache. */
+  /** Small batches, and large ones that skip the journal. Both are written from the tail cache. */
   DIRECT,
+
   /** Batches that are acknowledged from the page cache. */
   REPLICATED,
 
@@ -76,9 +76,7 @@ enum Workload {
   }
 
   DirectSettings direct() {
-    return this == DIRECT
-        ? new DirectSettings(16 << 10, 512, 600, new DirectLimits(1, 1))
-        : DirectSettings.of(0);
+    return this == DIRECT ? new DirectSettings(16 << 10, 512, 1_024) : DirectSettings.of(0);
   }
 
   /** Writes one round of records. Rounds are numbered from 0. */
@@ -89,7 +87,11 @@ enum Workload {
         writer.write(PRODUCER, "a", value + ".".repeat(40));
         writer.write(PRODUCER, List.of("b", "c"), value + ".".repeat(20));
       }
-      case FLUSHED, DIRECT -> {
+      case DIRECT -> {
+        JOURNALED.write(writer, round);
+        writer.write(PRODUCER, "d", value + ".".repeat(LARGE_VALUE_BYTES));
+      }
+      case FLUSHED -> {
         writer.write(PRODUCER, "a", value + ".".repeat(LARGE_VALUE_BYTES));
         writer.write(PRODUCER, List.of("b", "c"), value + ".".repeat(LARGE_VALUE_BYTES / 2));
       }

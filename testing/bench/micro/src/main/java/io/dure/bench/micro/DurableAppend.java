@@ -48,6 +48,7 @@ public class DurableAppend {
   private FileDisk disk;
   private ExecutorService flushers;
   private DiskFile journal;
+  private DiskFile.BlockWriter journalBlocks;
   private ByteBuffer all;
   private long end;
   private long journalEnd;
@@ -62,9 +63,10 @@ public class DurableAppend {
     }
     int bytes = FILES * eachBytes;
     all = ByteBuffer.allocateDirect(bytes + BLOCK_BYTES).alignedSlice(BLOCK_BYTES).limit(bytes);
-    journal = disk.openForBlocks("journal");
+    journal = disk.open("journal");
+    journalBlocks = journal.openBlockWriter();
     for (long at = 0; at < JOURNAL_BYTES; at += bytes) {
-      journal.write(at, all.duplicate());
+      journalBlocks.write(at, List.of(all.duplicate()));
     }
     journal.flush();
   }
@@ -92,7 +94,7 @@ public class DurableAppend {
   public void writeAllOnceMore() {
     append();
     journalEnd = journalEnd >= JOURNAL_BYTES ? 0 : journalEnd;
-    journal.write(journalEnd, all.duplicate());
+    journalBlocks.write(journalEnd, List.of(all.duplicate()));
     journalEnd += all.limit();
     journal.flush();
   }
@@ -101,6 +103,7 @@ public class DurableAppend {
   public void delete() throws IOException {
     flushers.shutdown();
     logs.forEach(DiskFile::close);
+    journalBlocks.close();
     journal.close();
     disk.close();
     try (Stream<Path> files = Files.walk(directory)) {

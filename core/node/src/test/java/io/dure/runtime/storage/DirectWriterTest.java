@@ -15,11 +15,12 @@ import java.nio.channels.FileLock;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests which errors of a direct write are hidden by a write through the page cache. */
-class BlockFileTest {
+class DirectWriterTest {
   private static final int BLOCK = 512;
   private static final int EIO = 5;
   private static final int EINVAL = 22;
@@ -29,8 +30,8 @@ class BlockFileTest {
 
   private void writeFailingWith(int errorNumber) {
     var channel = new FailingChannel(new SystemErrorNumbers().exception(errorNumber));
-    try (var file = new BlockFile(disk.open("a"), Path.of("a"), Optional.of(channel), BLOCK)) {
-      file.write(0, ByteBuffer.allocateDirect(2 * BLOCK).alignedSlice(BLOCK).limit(BLOCK));
+    try (var file = new DirectWriter(disk.open("a"), Path.of("a"), Optional.of(channel), BLOCK)) {
+      file.write(0, List.of(ByteBuffer.allocateDirect(2 * BLOCK).alignedSlice(BLOCK).limit(BLOCK)));
     }
   }
 

@@ -5,17 +5,15 @@ import io.dure.runtime.loop.SystemErrorNumbers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * A file whose full blocks are written bypassing the page cache (O_DIRECT), which uses less CPU for
- * data that is never read back. All other I/O uses the page cache, as does everything if the file
- * system rejects the option.
+ * Writes full blocks of a file bypassing the page cache (O_DIRECT), which uses less CPU time. Other
+ * writes use the page cache, as do all if the file system rejects the option.
  */
-final class BlockFile implements DiskFile {
+final class DirectWriter implements DiskFile.BlockWriter {
   private static final SystemErrorNumbers ERRORS = new SystemErrorNumbers();
 
   private final DiskFile file;
@@ -24,22 +22,15 @@ final class BlockFile implements DiskFile {
   private Optional<FileChannel> direct;
 
   /**
-   * Creates the file.
-   *
    * @param file the file accessed through the page cache
    * @param direct the same file opened for direct I/O; empty if the file system does not support it
    * @param blockBytes the block size of the file system
    */
-  BlockFile(DiskFile file, Path path, Optional<FileChannel> direct, int blockBytes) {
+  DirectWriter(DiskFile file, Path path, Optional<FileChannel> direct, int blockBytes) {
     this.file = file;
     this.path = path;
     this.direct = direct;
     this.blockBytes = blockBytes;
-  }
-
-  @Override
-  public void write(long position, ByteBuffer source) {
-    write(position, List.of(source));
   }
 
   @Override
@@ -73,17 +64,13 @@ final class BlockFile implements DiskFile {
       if (!ERRORS.isDeclined(rejected)) {
         throw FileErrors.failed("write to", path, rejected);
       }
-      closeDirect();
+      close();
     }
     return done;
   }
 
   @Override
-  public void preallocate(long size) {
-    LinuxCalls.IF_SUPPORTED.ifPresent(linux -> linux.preallocate(path, file.size(), size));
-  }
-
-  private void closeDirect() {
+  public void close() {
     try {
       if (direct.isPresent()) {
         direct.get().close();
@@ -92,41 +79,5 @@ final class BlockFile implements DiskFile {
       // It buffers nothing, so no write depends on closing it.
     }
     direct = Optional.empty();
-  }
-
-  @Override
-  public String name() {
-    return file.name();
-  }
-
-  @Override
-  public long size() {
-    return file.size();
-  }
-
-  @Override
-  public int read(long position, ByteBuffer target) {
-    return file.read(position, target);
-  }
-
-  @Override
-  public long transferTo(long position, long count, WritableByteChannel target) {
-    return file.transferTo(position, count, target);
-  }
-
-  @Override
-  public void resize(long size) {
-    file.resize(size);
-  }
-
-  @Override
-  public void flush() {
-    file.flush();
-  }
-
-  @Override
-  public void close() {
-    closeDirect();
-    file.close();
   }
 }

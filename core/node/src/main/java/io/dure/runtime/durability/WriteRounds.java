@@ -1,0 +1,129 @@
+package io.dure.runtime.durability;
+
+import io.dure.runtime.loop.Loop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * Starts the writes of an event loop's busy logs together, in a round. A round normally starts at
+ * the end of the turn. On a slow device, a large round is followed by a pause, in which the
+ * producers replace the requests that it has completed. The next round then covers all their
+ * requests in flight, so its writes are as large as they can be. Accessed only from that loop.
+ */
+final class WriteRounds {
+  /** A smaller round shows a load that the device does not limit. */
+  static final int LARGE_BYTES = 64 << 10;
+
+  /** The device is slow if large rounds take this long on average. */
+  static final double SLOW_MS = 2;
+
+  /** The average covers this many rounds, because a volume grants its limits in bursts. */
+  private static final int AVERAGED_ROUNDS = 64;
+
+  /** A pause is at most this fraction (1/n) of a round, because the device is idle in it. */
+  private static final int PAUSES_PER_ROUND = 4;
+
+  /** A stall counts only up to this time, so that it does not cause long pauses afterward. */
+  private static final int MAX_ROUND_MS = 200;
+
+  private static final Runnable NOT_MEASURED = () -> {};
+
+  private final Loop loop;
+  private final LongSupplier nowMs;
+  private final BooleanSupplier isHeld;
+
+  /** Has at most one task for each log. */
+  private List<Runnable> next = new ArrayList<>();
+
+  private long nextBytes;
+  private boolean isScheduled;
+
+  // The large round that is being measured.
+  private boolean isStarting;
+  private int writes;
+  private long startedMs;
+  private long startedBytes;
+
+  private double meanMs;
+
+  /** The size of the next round that ends the pause; 0 without a pause. */
+  private long awaitedBytes;
+
+  private long pauses;
+
+  /**
+   * @param isHeld whether no round may start. {@link #resume} must follow when that changes
+   */
+  WriteRounds(Loop loop, LongSupplier nowMs, BooleanSupplier isHeld) {
+    this.loop = loop;
+    this.nowMs = nowMs;
+    this.isHeld = isHeld;
+  }
+
+  void onAppended(int bytes) {
+    nextBytes += bytes;
+    if (awaitedBytes > 0 && nextBytes >= awaitedBytes) {
+      endPause(pauses);
+    }
+  }
+
+  void add(Runnable task) {
+    next.add(task);
+    resume();
+  }
+
+  /** Registers a write that begins now. Returns the action that must run when it has ended. */
+  Runnable onWrite() {
+    if (!isStarting) {
+      return NOT_MEASURED;
+    }
+    writes++;
+    return this::onWritten;
+  }
+
+  void resume() {
+    if (!next.isEmpty() && !isScheduled) {
+      isScheduled = true;
+      loop.atTurnEnd(this::start);
+    }
+  }
+
+  private void start() {
+    isScheduled = false;
+    if (isHeld.getAsBoolean() || awaitedBytes > 0 || (writes > 0 && meanMs >= SLOW_MS)) {
+      return;
+    }
+    isStarting = writes == 0 && nextBytes >= LARGE_BYTES;
+    if (isStarting) {
+      startedMs = nowMs.getAsLong();
+      startedBytes = nextBytes;
+    }
+    List<Runnable> started = next;
+    next = new ArrayList<>();
+    nextBytes = 0;
+    started.forEach(Runnable::run);
+    isStarting = false;
+  }
+
+  private void onWritten() {
+    if (--writes > 0) {
+      return;
+    }
+    meanMs += (Math.min(nowMs.getAsLong() - startedMs, MAX_ROUND_MS) - meanMs) / AVERAGED_ROUNDS;
+    if (meanMs >= SLOW_MS) {
+      awaitedBytes = nextBytes + startedBytes - startedBytes / 8; // requests differ in size
+      long pause = ++pauses;
+      loop.schedule(1 + (long) meanMs / PAUSES_PER_ROUND, () -> endPause(pause));
+    }
+    resume();
+  }
+
+  private void endPause(long pause) {
+    if (pause == pauses) {
+      awaitedBytes = 0;
+      resume();
+    }
+  }
+}
