@@ -20,6 +20,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -62,7 +64,7 @@ public final class Compactor {
   private final Map<ReplicaHost, Compactable> allowed = new HashMap<>(0);
 
   /** The logs for which a compaction was due at the last check, and has not completed since. */
-  private Map<ReplicaHost, Due> due = new LinkedHashMap<>(0);
+  private final Map<ReplicaHost, Due> due = new LinkedHashMap<>(0);
 
   /** The logs that wait for a load. They keep their place in the backlog. */
   private final Set<ReplicaHost> loading = new HashSet<>(0);
@@ -70,15 +72,20 @@ public final class Compactor {
   /** The offset of the first batch that the last complete compaction of a log could not decode. */
   private final Map<ReplicaHost, Long> retained = new LinkedHashMap<>(0);
 
+  /** The logs in {@link #due} that have not had their turn since the last check, the best first. */
+  private final Queue<Candidate> candidates =
+      new PriorityQueue<>(Comparator.comparingDouble(Candidate::priority).reversed());
+
   private boolean busy;
 
   /** The interval counts from this time, so that a change of it applies to the current wait. */
   private long checkedMs;
 
-  /** The time of a check that does not wait for the interval. */
-  private long earlyCheckMs = Long.MIN_VALUE;
+  private boolean hasChecked;
 
   private record Due(CompactionDemand demand, long sinceMs) {}
+
+  private record Candidate(ReplicaHost host, double priority) {}
 
   /**
    * Creates the compactor.
@@ -130,12 +137,11 @@ public final class Compactor {
   }
 
   public void onTick(long nowMs) {
-    long nextCheckMs = Math.min(earlyCheckMs, Clock.after(checkedMs, intervalMs.getAsLong()));
-    if (nowMs < nextCheckMs) {
+    if (hasChecked && nowMs < Clock.after(checkedMs, intervalMs.getAsLong())) {
       return;
     }
     checkedMs = nowMs;
-    earlyCheckMs = Long.MAX_VALUE;
+    hasChecked = true;
     uncompactable.entrySet().removeIf(it -> it.getKey().isClosed() || it.getValue() <= nowMs);
     allowed.keySet().removeIf(ReplicaHost::isClosed);
     retained
@@ -148,27 +154,53 @@ public final class Compactor {
         .entrySet()
         .removeIf(each ->
             each.getKey().isClosed() || each.getKey().log().cleanedEnd() >= each.getValue());
-    long wallMs = context.clock().plausibleWallMs();
-    Map<ReplicaHost, Due> before = due;
-    due = new LinkedHashMap<>(0);
-    for (ReplicaHost host : List.copyOf(hosts.get())) {
-      if (isEnabled(host)) {
-        Optional<Due> known = Optional.ofNullable(before.get(host));
-        long sinceMs = known.map(Due::sinceMs).orElse(nowMs);
-        tryRead(host, () -> demand(host, wallMs))
-            .flatMap(demand -> demand)
-            .or(() -> known.map(Due::demand))
-            .filter(demand -> demand.priority() > 0)
-            .ifPresent(demand -> due.put(host, new Due(demand, sinceMs)));
+    due.keySet().removeIf(ReplicaHost::isClosed);
+    candidates.clear();
+    List.copyOf(hosts.get()).forEach(this::check);
+    startNext();
+  }
+
+  private void check(ReplicaHost host) {
+    if (host.isClosed() || !isEnabled(host)) {
+      due.remove(host);
+      return;
+    }
+    Optional<Due> known = Optional.ofNullable(due.get(host));
+    long sinceMs = known.map(Due::sinceMs).orElse(context.clock().nowMs());
+    tryRead(host, () -> demand(host, context.clock().plausibleWallMs()))
+        .flatMap(demand -> demand)
+        .or(() -> known.map(Due::demand))
+        .filter(demand -> demand.priority() > 0)
+        .ifPresentOrElse(
+            demand -> {
+              due.put(host, new Due(demand, sinceMs));
+              candidates.add(new Candidate(host, demand.priority()));
+            },
+            () -> due.remove(host));
+  }
+
+  /** Checks one log again, so that the cost of a compaction does not grow with the other logs. */
+  private void checkAndContinue(ReplicaHost host) {
+    check(host);
+    startNext();
+  }
+
+  private void startNext() {
+    while (!busy && !candidates.isEmpty()) {
+      ReplicaHost host = candidates.remove().host();
+      Due log = due.get(host);
+      if (log != null
+          && !loading.contains(host)
+          && !host.isClosed()
+          && isCompactable(host)
+          && hasSpace(log)) {
+        queryReplicas(host);
       }
     }
-    if (!busy) {
-      due.entrySet().stream()
-          .filter(it -> !loading.contains(it.getKey()) && !it.getKey().isClosed())
-          .filter(it -> isCompactable(it.getKey()) && hasSpace(it.getValue()))
-          .max(Comparator.comparingDouble(it -> it.getValue().demand().priority()))
-          .ifPresent(best -> queryReplicas(best.getKey()));
-    }
+  }
+
+  private void afterPause(Runnable task) {
+    context.loop().schedule(CompactionRun.PAUSE_MS, task);
   }
 
   private boolean hasSpace(Due log) {
@@ -208,10 +240,11 @@ public final class Compactor {
         cleanedByOthers -> {
           busy = false;
           if (!host.isClosed() && isCompactable(host)) {
-            readLoaded(host, () -> prepare(host, cleanedByOthers), this::checkSoon)
+            readLoaded(host, () -> prepare(host, cleanedByOthers), () -> checkAndContinue(host))
                 .flatMap(run -> run)
                 .ifPresent(CompactionRun::begin);
           }
+          context.loop().execute(this::startNext);
         });
   }
 
@@ -247,7 +280,7 @@ public final class Compactor {
     return readLoaded(
         host,
         () -> host.log().compactionDemand(limit(host), context.clock().plausibleWallMs()),
-        () -> loadDemand(host).filter(it -> it.priority() > 0).ifPresent(_ -> checkSoon()));
+        () -> checkAndContinue(host));
   }
 
   /** Like {@link #tryRead}, but also returns empty if {@code retry} will run after a load. */
@@ -263,10 +296,6 @@ public final class Compactor {
       });
     }
     return result.flatMap(value -> value);
-  }
-
-  private void checkSoon() {
-    earlyCheckMs = Math.min(earlyCheckMs, context.clock().nowMs() + CompactionRun.PAUSE_MS);
   }
 
   /**
@@ -323,11 +352,13 @@ public final class Compactor {
         due.remove(host);
         retained.remove(host);
         compaction.unreadable().ifPresent(batch -> retained.put(host, batch.offset()));
-        // Another log may need compaction, or this log may need another pass.
-        checkSoon();
+        afterPause(() -> checkAndContinue(host)); // the log may need another pass
       }
-      case POSTPONED -> checkedMs = context.clock().nowMs();
-      case FAILED -> uncompactable.put(host, context.clock().nowMs() + RETRY_MS);
+      case POSTPONED -> afterPause(this::startNext);
+      case FAILED -> {
+        uncompactable.put(host, context.clock().nowMs() + RETRY_MS);
+        afterPause(this::startNext);
+      }
     }
   }
 }
