@@ -64,8 +64,9 @@ final class LoopContexts {
     PartitionDirectories.listRetired(environment.disk())
         .forEach(diskSpace.isLow() ? environment.disk()::delete : reaper::removeDirectory);
     this.states = ReplicaStates.open(environment.disk(), environment.flushes(), settings);
-    this.journal = Journal.open(environment.disk(), environment.flushes(), settings.journal());
     MemoryBudget indexes = environment.memory().of(Budget.INDEXES);
+    this.journal =
+        Journal.open(environment.disk(), environment.flushes(), settings.journal(), indexes);
     DirectoryLocks directories = new DirectoryLocks();
     NewDirectories newDirectories = new NewDirectories(environment.disk());
     ReplicationThrottle replicationThrottle = new ReplicationThrottle();

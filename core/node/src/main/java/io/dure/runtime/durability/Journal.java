@@ -3,6 +3,7 @@ package io.dure.runtime.durability;
 import io.dure.base.Disk;
 import io.dure.base.DiskException;
 import io.dure.base.PartitionId;
+import io.dure.memory.MemoryBudget;
 import io.dure.runtime.durability.JournalGroup.Entry;
 import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.loop.Loop;
@@ -93,11 +94,14 @@ public final class Journal {
   /**
    * Opens the journal: reads the files left by earlier processes and starts a new file. This call
    * blocks.
+   *
+   * @param budget counts the positions of their entries, until the logs have been recovered
    */
-  public static Journal open(Disk disk, FlushQueue flushes, JournalSettings settings) {
+  public static Journal open(
+      Disk disk, FlushQueue flushes, JournalSettings settings, MemoryBudget budget) {
     long fileBytes = Math.min(settings.fileBytes(), JournalFiles.mostFileBytes(disk));
     JournalRecovery found =
-        UnreadableFileRewrite.opening(disk, () -> new JournalRecovery(disk, fileBytes));
+        UnreadableFileRewrite.opening(disk, () -> new JournalRecovery(disk, fileBytes, budget));
     var journal = new Journal(disk, flushes, fileBytes, found);
     if (!journal.damaged) {
       journal.runOrDisable(() -> {

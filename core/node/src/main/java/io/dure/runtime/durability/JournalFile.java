@@ -156,9 +156,14 @@ final class JournalFile {
     return groups > 1;
   }
 
-  /** Returns the batches of an entry in the group at {@code groupAt}. */
-  ByteBuffer batches(long groupAt, int at, int bytes) {
-    return JournalGroup.readContent(file::read, groupAt, at, bytes);
+  /** See {@link JournalGroup#readBatches}. */
+  ByteBuffer batches(int position) {
+    return JournalGroup.readBatches(file::read, position);
+  }
+
+  /** See {@link JournalGroup#readEnd}. */
+  long entryEnd(int position) {
+    return JournalGroup.readEnd(file::read, position);
   }
 
   /** Returns true if data that was durable is missing or unreadable. */

@@ -29,7 +29,9 @@ final class JournalFiles {
 
   private static final int MAX_GROWTH = 8;
 
-  /** A restart keeps the location of each entry in the heap. */
+  /**
+   * A restart keeps the position of each entry, which must fit into the smallest budget of indexes.
+   */
   static final int MAX_ENTRIES_PER_FILE = 400_000;
 
   /** Each file uses at most this fraction (1/n) of the free disk space. */

@@ -259,13 +259,28 @@ record JournalGroup(
     }
   }
 
-  /** Reads {@code count} bytes of a group's content, starting at content position {@code from}. */
-  static ByteBuffer readContent(Bytes file, long groupAt, int from, int count) {
+  /** Returns the position of a group in its file, without the stamps of the preceding sectors. */
+  static int contentPosition(long groupAt) {
+    return Math.toIntExact(groupAt / SECTOR_BYTES * (SECTOR_BYTES - STAMP_BYTES));
+  }
+
+  /** Reads the batches of an entry, which start at a {@linkplain #contentPosition position}. */
+  static ByteBuffer readBatches(Bytes file, int position) {
+    int bytes = readContent(file, position - Integer.BYTES, Integer.BYTES).getInt();
+    return readContent(file, position, bytes);
+  }
+
+  /** Reads the end offset of the entry whose batches start at a position. */
+  static long readEnd(Bytes file, int position) {
+    return readContent(file, position - Integer.BYTES - Long.BYTES, Long.BYTES).getLong();
+  }
+
+  private static ByteBuffer readContent(Bytes file, int from, int count) {
     int each = SECTOR_BYTES - STAMP_BYTES;
     int first = from / each;
     int sectors = sectors(from + count) - first;
     ByteBuffer all = ByteBuffer.allocate(sectors * SECTOR_BYTES);
-    file.read(groupAt + (long) first * SECTOR_BYTES, all);
+    file.read((long) first * SECTOR_BYTES, all);
     return copyContent(all.flip(), ByteBuffer.allocate(sectors * each))
         .slice(from - first * each, count);
   }

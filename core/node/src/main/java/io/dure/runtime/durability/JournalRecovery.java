@@ -2,7 +2,9 @@ package io.dure.runtime.durability;
 
 import io.dure.base.Disk;
 import io.dure.base.DiskException;
+import io.dure.base.Identity;
 import io.dure.base.PartitionId;
+import io.dure.memory.MemoryBudget;
 import io.dure.runtime.durability.JournalGroup.Entry;
 import io.dure.runtime.states.UnreadableFileRewrite;
 import java.nio.ByteBuffer;
@@ -20,25 +22,16 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Reads the {@link Journal} files left by earlier processes. Callable from all event loops after
- * construction.
- */
+/** Reads the {@link Journal} files left by earlier processes. Thread-safe after construction. */
 final class JournalRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(JournalRecovery.class);
 
   private final List<JournalFile> files = new ArrayList<>();
 
-  /**
-   * The location of an entry. Its batches are read only when its log is opened, because there may
-   * be many entries.
-   */
-  private record EntryLocation(
-      JournalFile file, long group, long groupAt, long mark, long end, int at, int bytes) {}
-
   /** The entries that earlier processes wrote. */
-  private final Map<PartitionId, List<EntryLocation>> locations = new ConcurrentHashMap<>();
+  private final Map<PartitionId, List<JournalEntries>> locations = new ConcurrentHashMap<>();
 
+  private final MemoryBudget budget;
   private final int newest;
   private final boolean damaged;
 
@@ -46,7 +39,8 @@ final class JournalRecovery {
    * Reads all journal files. A file that the device cannot read completely is left to the caller,
    * see {@link UnreadableFileRewrite}.
    */
-  JournalRecovery(Disk disk, long fileBytes) {
+  JournalRecovery(Disk disk, long fileBytes, MemoryBudget budget) {
+    this.budget = budget;
     boolean whole = false;
     int last = 0;
     try {
@@ -64,6 +58,7 @@ final class JournalRecovery {
       }
       LOG.error("failed to read the journal: {}", e.getMessage());
     }
+    locations.values().forEach(it -> budget.add(heapBytes(it)));
     this.newest = last;
     this.damaged = !whole;
   }
@@ -96,18 +91,25 @@ final class JournalRecovery {
             JournalFile.read(
                 disk.open(name),
                 fileBytes,
-                (file, at, group) ->
-                    group.entries().forEach(entry -> add(file, at, group.number(), entry))));
+                (file, at, group) -> group.entries().forEach(entry -> add(file, at, entry))));
       }
     }
     files.sort(Comparator.comparingInt(JournalFile::number));
   }
 
-  private void add(JournalFile file, long groupAt, long group, Entry entry) {
-    int bytes = entry.batches().getFirst().remaining();
-    locations
-        .computeIfAbsent(entry.partition(), _ -> new ArrayList<>())
-        .add(new EntryLocation(file, group, groupAt, entry.mark(), entry.end(), entry.at(), bytes));
+  private void add(JournalFile file, long groupAt, Entry entry) {
+    List<JournalEntries> ofLog =
+        locations.computeIfAbsent(entry.partition(), _ -> new ArrayList<>(4));
+    if (ofLog.isEmpty()
+        || !Identity.same(ofLog.getLast().file(), file)
+        || ofLog.getLast().mark() != entry.mark()) {
+      ofLog.add(new JournalEntries(file, entry.mark()));
+    }
+    ofLog.getLast().add(groupAt, entry);
+  }
+
+  private static long heapBytes(List<JournalEntries> ofLog) {
+    return ofLog.stream().mapToLong(JournalEntries::heapBytes).sum();
   }
 
   /**
@@ -163,28 +165,32 @@ final class JournalRecovery {
     if (damaged || JournalGroup.fileOf(mark) > newest) {
       return Optional.empty();
     }
-    return Optional.of(read(partition, place -> place.mark() == mark && place.end() > logEnd));
+    return Optional.of(read(partition, logEnd, it -> it.mark() == mark));
   }
 
   /** See {@link Journal#recoveredUnderAnyMark}. */
   Stream<ByteBuffer> batchesUnderAnyMark(PartitionId partition, long logEnd) {
-    return damaged ? Stream.empty() : read(partition, place -> place.end() > logEnd);
+    return damaged ? Stream.empty() : read(partition, logEnd, _ -> true);
   }
 
-  private Stream<ByteBuffer> read(PartitionId partition, Predicate<EntryLocation> wanted) {
+  private Stream<ByteBuffer> read(
+      PartitionId partition, long logEnd, Predicate<JournalEntries> wanted) {
     return locations.getOrDefault(partition, List.of()).stream()
         .filter(wanted)
-        .sorted(Comparator.comparingLong(EntryLocation::group))
-        .map(place -> place.file().batches(place.groupAt(), place.at(), place.bytes()));
+        .sorted(Comparator.comparingInt(it -> it.file().number()))
+        .flatMap(it -> it.after(logEnd));
   }
 
   /** Frees the memory of a partition whose log is flushed or deleted. */
   void forget(PartitionId partition) {
-    locations.remove(partition);
+    List<JournalEntries> removed = locations.remove(partition);
+    if (removed != null) {
+      budget.release(heapBytes(removed));
+    }
   }
 
   /** Frees the memory of partitions that no longer need it. */
   void forgetIf(Predicate<PartitionId> gone) {
-    locations.keySet().removeIf(gone);
+    locations.keySet().stream().filter(gone).forEach(this::forget);
   }
 }

@@ -7,8 +7,6 @@ import io.dure.durability.Completeness;
 import io.dure.durability.Evidence;
 import io.dure.durability.Evidence.Unflushed;
 import io.dure.log.PartitionLog;
-import io.dure.log.format.BatchFormat;
-import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.index.LogFiles;
 import io.dure.log.recovery.EpochFile;
@@ -99,8 +97,7 @@ public record LogOpener(
     }
     Optional<Stream<ByteBuffer>> entries =
         journal.recovered(id, mark.get().journal().getAsLong(), log.endOffset());
-    return entries.isPresent()
-            && entries.get().allMatch(batches -> append(log, batches, Integer.MAX_VALUE))
+    return entries.isPresent() && new JournalReplay(log, Integer.MAX_VALUE).appendAll(entries.get())
         ? Unflushed.REPLAYED
         : Unflushed.JOURNAL_DAMAGED;
   }
@@ -115,33 +112,10 @@ public record LogOpener(
     if (epoch < adoptedEpoch) {
       return;
     }
-    journal.recoveredUnderAnyMark(id, end).forEachOrdered(batches -> append(log, batches, epoch));
+    new JournalReplay(log, epoch).appendFitting(journal.recoveredUnderAnyMark(id, end));
     if (log.endOffset() > end) {
       log.flushRecords(); // no mark keeps these entries in the journal
     }
-  }
-
-  /**
-   * Appends the batches that are missing from the log. Returns false if they are not contiguous
-   * with the log, or if their epoch exceeds {@code maxEpoch}.
-   */
-  private static boolean append(PartitionLog log, ByteBuffer batches, int maxEpoch) {
-    for (int at = 0; at < batches.limit(); at += (int) BatchFormat.sizeBytes(batches, at)) {
-      long from = BatchFormat.baseOffset(batches, at);
-      long end = BatchFormat.endOffset(batches, at);
-      int epoch = BatchFormat.leaderEpoch(batches, at);
-      if (end <= log.endOffset()) {
-        continue;
-      }
-      if (from != log.endOffset() || epoch < log.history().lastEpoch() || epoch > maxEpoch) {
-        return false;
-      }
-      ByteBuffer batch = batches.slice(at, (int) BatchFormat.sizeBytes(batches, at));
-      log.append(
-          new BatchSpan(
-              batch.asReadOnlyBuffer(), from, end, List.of(new EpochHistory.Entry(epoch, from))));
-    }
-    return true;
   }
 
   /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.memory.MemoryBudget;
 import io.dure.runtime.loop.ManualFlushes;
 import io.dure.runtime.settings.JournalSettings;
 import io.dure.sim.Seeds;
@@ -42,7 +43,7 @@ class JournalTest {
     private int files;
 
     NodeProcess(SimDisk disk) {
-      journal = Journal.open(disk, flushes, SMALL);
+      journal = Journal.open(disk, flushes, SMALL, MemoryBudget.unlimited());
       journal.forgetIf(_ -> true);
       flushes.runAll();
       assertThat(journal.isOpen()).isTrue();
@@ -100,7 +101,7 @@ class JournalTest {
     flushes.runAll();
     disk.crash();
 
-    Journal after = Journal.open(disk, flushes, SMALL);
+    Journal after = Journal.open(disk, flushes, SMALL, MemoryBudget.unlimited());
     assertThat(values(after, 0, process.marks[0])).containsExactly(0, 1);
     assertThat(values(after, 1, process.marks[1])).containsExactly(0);
     assertThat(values(after, 1, process.marks[0])).isEmpty();
@@ -110,7 +111,7 @@ class JournalTest {
   void fileSharedByManyLogsGrowsAndIsFullyRecovered() {
     var disk = new SimDisk(new SimRng(1));
     var settings = new JournalSettings(54_000, 1, 10_000);
-    Journal journal = Journal.open(disk, flushes, settings);
+    Journal journal = Journal.open(disk, flushes, settings, MemoryBudget.unlimited());
     long mark = journal.newMark();
     int logs = 3 * JournalFiles.LOGS_PER_FILE;
     List<Integer> newest = new ArrayList<>();
@@ -125,7 +126,8 @@ class JournalTest {
     disk.crash();
 
     assertThat(newest).as("35 KB in each round").containsExactly(1, 1, 1, 1, 2);
-    assertThat(values(Journal.open(disk, flushes, settings), logs - 1, mark))
+    assertThat(
+            values(Journal.open(disk, flushes, settings, MemoryBudget.unlimited()), logs - 1, mark))
         .containsExactly(0, 1, 2, 3, 4);
   }
 
@@ -138,7 +140,7 @@ class JournalTest {
       flushes.runAll();
     }
     disk.crashProcess();
-    Journal.open(disk, flushes, SMALL);
+    Journal.open(disk, flushes, SMALL, MemoryBudget.unlimited());
     disk.crashProcess();
     var third = new NodeProcess(disk);
     third.add(1, 0, 700);
@@ -147,7 +149,10 @@ class JournalTest {
     disk.flipBit("journal.0", (2 * JournalGroup.BLOCK_BYTES) + 100, 0);
 
     for (int restart = 0; restart < 2; restart++) {
-      assertThat(values(Journal.open(disk, flushes, SMALL), 1, third.marks[1])).containsExactly(0);
+      assertThat(
+              values(
+                  Journal.open(disk, flushes, SMALL, MemoryBudget.unlimited()), 1, third.marks[1]))
+          .containsExactly(0);
       disk.crashProcess();
     }
   }
@@ -160,7 +165,10 @@ class JournalTest {
     flushes.runAll();
     disk.dropCache();
 
-    assertThat(values(Journal.open(disk, flushes, SMALL), 0, process.marks[0])).containsExactly(0);
+    assertThat(
+            values(
+                Journal.open(disk, flushes, SMALL, MemoryBudget.unlimited()), 0, process.marks[0]))
+        .containsExactly(0);
   }
 
   /** Journal files are reused, and power is lost at an arbitrary flush. */
@@ -190,7 +198,7 @@ class JournalTest {
         flushes.forget();
         disk.failFlushAfter(Integer.MAX_VALUE);
         disk.crash();
-        Journal after = Journal.open(disk, flushes, SMALL);
+        Journal after = Journal.open(disk, flushes, SMALL, MemoryBudget.unlimited());
         for (int log = 0; log < LOGS; log++) {
           int from = flushed[log];
           assertThat(values(after, log, process.marks[log]))
@@ -222,14 +230,14 @@ class JournalTest {
     disk.crash();
 
     for (int start = 0; start < 3; start++) {
-      Journal after = Journal.open(disk, flushes, SMALL);
+      Journal after = Journal.open(disk, flushes, SMALL, MemoryBudget.unlimited());
       assertThat(after.recovered(log(0), process.marks[0], 0)).as("start %d", start).isEmpty();
       after.shrinkIfIdle();
       flushes.runAll();
       after.close();
     }
 
-    Journal last = Journal.open(disk, flushes, SMALL);
+    Journal last = Journal.open(disk, flushes, SMALL, MemoryBudget.unlimited());
     UnflushedMark.delete(disk, "t-0");
     last.shrinkIfIdle();
     flushes.runAll();
@@ -266,7 +274,9 @@ class JournalTest {
         }
       }
       disk.crash();
-      var found = Journal.open(disk, flushes, SMALL).recovered(log(0), process.marks[0], 0);
+      var found =
+          Journal.open(disk, flushes, SMALL, MemoryBudget.unlimited())
+              .recovered(log(0), process.marks[0], 0);
       if (found.isPresent()) {
         assertThat(found.get()).as("seed %d", seed).hasSize(process.confirmed.get(0).size());
       } else {
@@ -317,6 +327,9 @@ class JournalTest {
     process.add(0, 7, 100);
     flushes.runAll();
     disk.crash();
-    assertThat(values(Journal.open(disk, flushes, SMALL), 0, process.marks[0])).containsExactly(7);
+    assertThat(
+            values(
+                Journal.open(disk, flushes, SMALL, MemoryBudget.unlimited()), 0, process.marks[0]))
+        .containsExactly(7);
   }
 }

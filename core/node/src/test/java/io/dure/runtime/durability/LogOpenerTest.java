@@ -14,6 +14,7 @@ import io.dure.log.format.TxnMarker;
 import io.dure.log.index.LogFiles;
 import io.dure.log.segment.AbortedTxn;
 import io.dure.log.settings.LogSettings;
+import io.dure.memory.MemoryBudget;
 import io.dure.replication.ReplicaState;
 import io.dure.runtime.loop.ManualFlushes;
 import io.dure.runtime.settings.JournalSettings;
@@ -53,7 +54,8 @@ class LogOpenerTest {
   }
 
   private Journal journal() {
-    return Journal.open(disk, flushes, new JournalSettings(20_000, 1, 10_000));
+    return Journal.open(
+        disk, flushes, new JournalSettings(20_000, 1, 10_000), MemoryBudget.unlimited());
   }
 
   private PartitionLog logWithOneFlushedRecord() {

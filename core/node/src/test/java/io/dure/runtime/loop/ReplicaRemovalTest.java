@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.memory.MemoryBudget;
 import io.dure.replication.ReplicaState;
 import io.dure.runtime.durability.Journal;
 import io.dure.runtime.partition.ReplicaRemoval;
@@ -27,7 +28,8 @@ class ReplicaRemovalTest {
   private final ManualFlushes flushes = new ManualFlushes();
   private final ManualFlushes chores = new ManualFlushes();
   private final ReplicaStates states = ReplicaStates.open(disk, flushes);
-  private final Journal journal = Journal.open(disk, flushes, JournalSettings.DEFAULT);
+  private final Journal journal =
+      Journal.open(disk, flushes, JournalSettings.DEFAULT, MemoryBudget.unlimited());
   private final DirectoryLocks directories = new DirectoryLocks();
   private final ReplicaRemoval removal =
       new ReplicaRemoval(

@@ -342,6 +342,7 @@ public final class LogRecovery {
     EpochCheck.Verdict verdict = EpochCheck.Verdict.VALID;
     while (segment.sizeBytes() < fileBytes) {
       if (chunk.limit() - at < BatchFormat.HEADER_BYTES) {
+        rewrite(segment, chunk, at);
         chunk =
             read(file, segment.sizeBytes(), Math.min(CHUNK_BYTES, fileBytes - segment.sizeBytes()));
         at = 0;
@@ -352,6 +353,7 @@ public final class LogRecovery {
       }
       int size = (int) BatchFormat.sizeBytes(chunk, at);
       if (chunk.limit() - at < size) {
+        rewrite(segment, chunk, at);
         chunk = read(file, segment.sizeBytes(), Math.min(Math.max(CHUNK_BYTES, size), room));
         at = 0;
       }
@@ -362,13 +364,13 @@ public final class LogRecovery {
       if (verdict != EpochCheck.Verdict.VALID) {
         break;
       }
-      rewrite(file, segment.sizeBytes(), chunk.slice(at, size));
       segment.noteBatch(chunk, at, settings);
       history =
           history.append(BatchFormat.leaderEpoch(chunk, at), BatchFormat.endOffset(chunk, at));
       producers.apply(chunk, at).ifPresent(aborted -> segment.aborted().add(aborted));
       at += size;
     }
+    rewrite(segment, chunk, at);
     long end = segment.sizeBytes();
     boolean hasRemains = hasNonZero(file, end, fileBytes);
     boolean isDamaged =
@@ -387,12 +389,14 @@ public final class LogRecovery {
   }
 
   /**
-   * Rewrites a batch that may exist only in the page cache. If a flush failed before the shutdown,
-   * the operating system may consider the pages clean, and the next flush would succeed without
-   * writing them.
+   * Rewrites the verified batches at the start of a chunk, which may exist only in the page cache.
+   * If a flush failed before the shutdown, the operating system may consider the pages clean, and
+   * the next flush would succeed without writing them.
    */
-  private static void rewrite(DiskFile file, long position, ByteBuffer batch) {
-    file.write(position, batch);
+  private static void rewrite(Segment segment, ByteBuffer chunk, int verifiedBytes) {
+    if (verifiedBytes > 0) {
+      segment.file().write(segment.sizeBytes() - verifiedBytes, chunk.slice(0, verifiedBytes));
+    }
   }
 
   private boolean headerFits(ByteBuffer chunk, int at, long room) {
