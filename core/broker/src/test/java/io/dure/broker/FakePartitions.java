@@ -11,6 +11,7 @@ import io.dure.log.segment.AbortedTxn;
 import io.dure.log.segment.LogSlice;
 import io.dure.model.Traffic;
 import io.dure.runtime.loop.Loop;
+import io.dure.runtime.loop.ReadLane;
 import io.dure.runtime.metadata.MetadataRecovery.LogSummary;
 import io.dure.runtime.partition.api.BackupLog;
 import io.dure.runtime.partition.api.CopiedLogs;
@@ -75,6 +76,7 @@ public class FakePartitions implements Partitions {
   List<AbortedTxn> aborted = List.of();
   List<ProducerState> producers = List.of();
   int openWatches;
+  long readBytes;
 
   /** The size of each batch that is read, in bytes. */
   int batchBytes = BATCH_BYTES;
@@ -221,8 +223,11 @@ public class FakePartitions implements Partitions {
     }
     long visible = Math.max(request.offset(), visibleEndOffset(partition, request.isolation()));
     long batches =
-        Math.min(visible - request.offset(), Math.max(1, request.maxBytes() / batchBytes));
+        request.maxBytes() == ReadRequest.OFFSETS_ONLY
+            ? 0
+            : Math.min(visible - request.offset(), Math.max(1, request.maxBytes() / batchBytes));
     int bytes = (int) (batches * batchBytes);
+    readBytes += bytes;
     var slice = new LogSlice(file, 0, bytes, request.offset(), request.offset() + batches);
     boolean committed = request.isolation() == Isolation.READ_COMMITTED;
     return new ReadOutcome.Found(
@@ -273,6 +278,7 @@ public class FakePartitions implements Partitions {
       PartitionId partition,
       Locate what,
       int leaderEpoch,
+      ReadLane lane,
       Executor caller,
       Consumer<LocateOutcome> done) {
     located.add(what);

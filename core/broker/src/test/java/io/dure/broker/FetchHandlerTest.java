@@ -133,6 +133,37 @@ class FetchHandlerTest {
     assertThat(FetchResponse.recordsSize(partition(response, 2))).isEqualTo(30);
   }
 
+  /** Requests all partitions of a new topic, of which the first ones have little to read. */
+  private FetchRequestData fetchFromMany(int count, int nearlyRead) {
+    topic = cluster.topic("many", count);
+    long[] pairs = new long[2 * count];
+    for (int i = 0; i < count; i++) {
+      partitions.lead(new PartitionId(topic, i), i < nearlyRead ? 1 : 5_000);
+      pairs[2 * i] = i;
+    }
+    return fetch(17, pairs);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"80, 0", "800, 0", "800, 400"})
+  void fetchReadsOnlyWhatItReturns(int count, int nearlyRead) {
+    FetchResponseData response = send(fetchFromMany(count, nearlyRead), 17);
+
+    List<PartitionData> all = response.responses().getFirst().partitions();
+    assertThat(all.stream().mapToInt(FetchResponse::recordsSize).sum()).isEqualTo(50_000);
+    assertThat(partitions.readBytes).isEqualTo(50_000);
+    assertThat(all.subList(nearlyRead, count)).allMatch(it -> it.highWatermark() == 5_000);
+  }
+
+  @Test
+  void smallReadsOfAllPartitionsShareOneResponse() {
+    FetchResponseData response = send(fetchFromMany(800, 800), 17);
+
+    assertThat(response.responses().getFirst().partitions())
+        .hasSize(800)
+        .allMatch(it -> FetchResponse.recordsSize(it) == FakePartitions.BATCH_BYTES);
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {4, 11, 12, 13, 15, 16, 18})
   void followerReturnsCurrentLeaderIfVersionSupportsIt(int version) {

@@ -8,6 +8,7 @@ import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
+import io.dure.runtime.loop.ReadLane;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.Locate;
@@ -68,6 +69,7 @@ public final class ListOffsetsHandler
     ClusterImage image = cluster.image();
     Isolation isolation = FetchHandler.isolation(request.isolationLevel());
     var response = new ListOffsetsResponseData();
+    var lane = new ReadLane();
     var completionCounter = new CompletionCounter(() -> reply.send(response));
     Set<String> seen = new HashSet<>();
     Set<String> duplicates = new HashSet<>();
@@ -97,7 +99,7 @@ public final class ListOffsetsHandler
         if (duplicates.contains(name)) {
           into.setErrorCode(WireError.INVALID_REQUEST.code());
         } else {
-          locate(found, partition, isolation, context, into, completionCounter);
+          locate(found, partition, isolation, context, lane, into, completionCounter);
         }
       }
     }
@@ -115,6 +117,7 @@ public final class ListOffsetsHandler
       ListOffsetsPartition requested,
       Isolation isolation,
       RequestContext context,
+      ReadLane lane,
       ListOffsetsPartitionResponse into,
       CompletionCounter completionCounter) {
     int index = requested.partitionIndex();
@@ -133,6 +136,7 @@ public final class ListOffsetsHandler
         new PartitionId(topic.get().id(), index),
         toLocate(timestamp, isolation),
         requested.currentLeaderEpoch(),
+        lane,
         context.loop(),
         outcome -> {
           fill(into, outcome, timestamp, context.version());

@@ -4,6 +4,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.broker.request.Cluster;
 import io.dure.runtime.loop.Loop;
+import io.dure.runtime.loop.ReadLane;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
@@ -23,9 +24,11 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 /**
  * A fetch request in flight. Confined to the connection's event loop.
  *
- * <p>All partitions are read concurrently. If that yields fewer bytes than the consumer's minimum,
- * the fetch watches each partition for new records and rereads the partitions that changed, until
- * there are enough bytes, the deadline passes, or the client sends another request.
+ * <p>The partitions are read in request order, and concurrently as far as their limits fit into the
+ * rest of the response. The others only report their offsets until there is room, so a fetch reads
+ * about what it returns. If that yields fewer bytes than the consumer's minimum, the fetch watches
+ * each partition for new records and rereads the partitions that changed, until there are enough
+ * bytes, the deadline passes, or the client sends another request.
  *
  * <pre>
  *   reading ── all read, enough or expired ─▶ done
@@ -78,6 +81,17 @@ public final class PendingFetch {
   private final Done done;
   private final List<Slot> slots = new ArrayList<>();
   private final BitSet woken = new BitSet();
+  private final ReadLane lane = new ReadLane();
+
+  /** The slots that may have records which are not in their outcome. */
+  private final BitSet unread = new BitSet();
+
+  /** The size of the records in all outcomes. */
+  private long foundBytes;
+
+  /** Whether a read has ended at the limit of the response. */
+  private boolean isResponseFull;
+
   private Runnable cancelDeadline = () -> {};
   private int reading;
   private boolean waiting;
@@ -105,11 +119,10 @@ public final class PendingFetch {
   }
 
   void start() {
-    reading =
-        1; // count this method too, since reads may complete synchronously and must not end the
-    // round early
-    slots.forEach(this::read);
-    onReadComplete();
+    for (int i = 0; i < slots.size(); i++) {
+      woken.set(i, slots.get(i).partition.isPresent());
+    }
+    readWoken();
   }
 
   /** Sends the response as soon as no read is in flight, with or without records. */
@@ -120,36 +133,84 @@ public final class PendingFetch {
     }
   }
 
-  private void read(Slot slot) {
-    if (slot.partition.isEmpty()) {
-      return;
+  private void readWoken() {
+    BitSet changed = (BitSet) woken.clone();
+    woken.clear();
+    unread.or(changed);
+    reading++; // reads may complete synchronously, and must not end the round early
+    readFitting();
+    changed.and(unread);
+    changed.stream()
+        .filter(index -> recordBytes(slots.get(index)) == 0)
+        .forEach(index -> read(index, ReadRequest.OFFSETS_ONLY));
+    onReadComplete();
+  }
+
+  /** Reads the next slots whose limits fit. The first one gets the rest if its limit does not. */
+  private void readFitting() {
+    long left = limits.maxBytes() - foundBytes;
+    int first = hasRoom() ? unread.nextSetBit(0) : -1;
+    for (int i = first; i >= 0; i = unread.nextSetBit(i + 1)) {
+      left += recordBytes(slots.get(i)); // the read replaces them
+      int wanted = wantedBytes(slots.get(i));
+      if (wanted > left && i != first) {
+        return;
+      }
+      unread.clear(i);
+      read(i, Math.clamp(left, 0, wanted));
+      left -= wanted;
     }
+  }
+
+  private boolean hasRoom() {
+    return foundBytes == 0 || (!isResponseFull && foundBytes < limits.maxBytes());
+  }
+
+  private int wantedBytes(Slot slot) {
+    return Math.max(0, Math.min(slot.item.maxBytes(), limits.maxBytes()));
+  }
+
+  private void read(int index, int maxBytes) {
+    Slot slot = slots.get(index);
     FetchItem item = slot.item;
     reading++;
     var request =
         new ReadRequest(
             item.offset(),
-            Math.max(0, Math.min(item.maxBytes(), limits.maxBytes())),
+            maxBytes,
             item.leaderEpoch(),
             item.lastFetchedEpoch(),
             limits.isolation(),
-            limits.near());
+            limits.near(),
+            lane);
     partitions.read(
-        slot.partition.get(),
-        request,
-        loop,
-        outcome -> {
-          slot.outcome = Optional.of(outcome);
-          onReadComplete();
-        });
+        slot.partition.orElseThrow(), request, loop, outcome -> onRead(index, maxBytes, outcome));
+  }
+
+  private void onRead(int index, int maxBytes, ReadOutcome outcome) {
+    Slot slot = slots.get(index);
+    foundBytes -= recordBytes(slot);
+    slot.outcome = Optional.of(outcome);
+    foundBytes += recordBytes(slot);
+    boolean hasMore =
+        outcome instanceof ReadOutcome.Found found && found.slice().end() < visibleEnd(found);
+    if (maxBytes == ReadRequest.OFFSETS_ONLY) {
+      unread.set(index, hasMore);
+    } else if (hasMore && maxBytes < wantedBytes(slot) && recordBytes(slot) > 0) {
+      isResponseFull = true;
+    }
+    onReadComplete();
   }
 
   private void onReadComplete() {
+    while (reading == 1 && !finished && hasRoom() && !unread.isEmpty()) {
+      readFitting();
+    }
     reading--;
     if (reading > 0 || finished) {
       return;
     }
-    if (canComplete() || forceComplete || cluster.nowMs() >= limits.deadlineMs()) {
+    if (!hasRoom() || canComplete() || forceComplete || cluster.nowMs() >= limits.deadlineMs()) {
       finish();
     } else {
       await();
@@ -198,9 +259,13 @@ public final class PendingFetch {
    * segment or at empty batches. Waiting cannot enlarge it, so it counts as the partition's limit.
    */
   private boolean isFull(ReadOutcome.Found found) {
-    long end =
-        limits.isolation() == Isolation.READ_COMMITTED ? found.lastStable() : found.highWatermark();
-    return found.slice().sizeBytes() > 0 && found.slice().end() < end;
+    return found.slice().sizeBytes() > 0 && found.slice().end() < visibleEnd(found);
+  }
+
+  private long visibleEnd(ReadOutcome.Found found) {
+    return limits.isolation() == Isolation.READ_COMMITTED
+        ? found.lastStable()
+        : found.highWatermark();
   }
 
   private void await() {
@@ -270,13 +335,9 @@ public final class PendingFetch {
 
   private void reread() {
     rereadPosted = false;
-    if (finished) {
-      return;
+    if (!finished) {
+      readWoken();
     }
-    reading++;
-    woken.stream().forEach(index -> read(slots.get(index)));
-    woken.clear();
-    onReadComplete();
   }
 
   private void finish() {

@@ -6,6 +6,7 @@ import io.dure.log.files.LoadNeeded;
 import io.dure.log.files.Loader;
 import io.dure.log.segment.UncachedRange;
 import io.dure.runtime.loop.FlushQueue;
+import io.dure.runtime.loop.ReadLane;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -51,12 +52,21 @@ public final class DeviceLoads {
     return attempt(false, read);
   }
 
+  /** Like {@link #attempt(Supplier)}, for one of the reads of a request. */
+  public <T> Optional<T> attempt(ReadLane lane, Supplier<T> read) {
+    return attempt(false, () -> lane, read);
+  }
+
   /**
    * Like {@link #attempt(Supplier)}.
    *
    * @param isUrgent whether the load precedes those of clients, and does not yield to flushes
    */
   public <T> Optional<T> attempt(boolean isUrgent, Supplier<T> read) {
+    return attempt(isUrgent, ReadLane::new, read);
+  }
+
+  private <T> Optional<T> attempt(boolean isUrgent, Supplier<ReadLane> lane, Supplier<T> read) {
     try {
       return Optional.of(loader.deferring(read));
     } catch (LoadNeeded needed) {
@@ -67,7 +77,7 @@ public final class DeviceLoads {
         }
         running.put(key, new LinkedHashSet<>(2));
         needed.load().repairs().ifPresent(it -> LOG.info("rebuilding {}", it));
-        new Run(needed.load(), isUrgent).submit();
+        new Run(needed.load(), isUrgent, lane.get()).submit();
       }
       lastNeeded = Optional.of(key);
       return Optional.empty();
@@ -118,12 +128,14 @@ public final class DeviceLoads {
   private final class Run {
     private final Load load;
     private final boolean isUrgent;
+    private final ReadLane lane;
     private boolean isFinished;
     private Optional<DiskException> failure = Optional.empty();
 
-    Run(Load load, boolean isUrgent) {
+    Run(Load load, boolean isUrgent, ReadLane lane) {
       this.load = load;
       this.isUrgent = isUrgent;
+      this.lane = lane;
     }
 
     void submit() {
@@ -132,7 +144,7 @@ public final class DeviceLoads {
       if (isUrgent) {
         threads.submitFirst(step, context.loop(), this::onStep);
       } else {
-        threads.submit(step, context.loop(), () -> context.loop().runPaced(this::onStep));
+        lane.submit(threads, step, context.loop(), () -> context.loop().runPaced(this::onStep));
       }
     }
 

@@ -12,6 +12,7 @@ import io.dure.model.Traffic;
 import io.dure.rpc.CorruptRange;
 import io.dure.runtime.host.MetadataView;
 import io.dure.runtime.loop.Loop;
+import io.dure.runtime.loop.ReadLane;
 import io.dure.runtime.metadata.MetadataRecovery.LogSummary;
 import io.dure.runtime.partition.api.BackupLog;
 import io.dure.runtime.partition.api.CopiedLogs;
@@ -478,6 +479,7 @@ public final class PartitionRouter implements Partitions {
       PartitionId partition,
       Locate what,
       int leaderEpoch,
+      ReadLane lane,
       Executor caller,
       Consumer<LocateOutcome> done) {
     Runnable lookup =
@@ -486,7 +488,11 @@ public final class PartitionRouter implements Partitions {
                 partition,
                 (loop, host) ->
                     new OffsetLookup(
-                            host, what, leaderEpoch, outcome -> Loop.reply(caller, done, outcome))
+                            host,
+                            what,
+                            leaderEpoch,
+                            lane,
+                            outcome -> Loop.reply(caller, done, outcome))
                         .run(),
                 () -> Loop.reply(caller, done, new LocateOutcome.Rejected(absent(partition))));
     ownerOf(partition).loop().runPaced(lookup);

@@ -7,6 +7,7 @@ import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.config.StorageKeys;
+import io.dure.runtime.loop.ReadLane;
 import io.dure.runtime.partition.api.LogReading;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
@@ -211,7 +212,7 @@ class DirectWritesTest {
     Partitions partitions = cluster.node(leader).partitions();
     var request =
         new Partitions.ReadRequest(
-            offset, 1_000, -1, -1, Partitions.Isolation.READ_UNCOMMITTED, Set.of());
+            offset, 1_000, -1, -1, Partitions.Isolation.READ_UNCOMMITTED, Set.of(), new ReadLane());
     var outcome = new SimClient.Pending<ReadOutcome>();
     var immediate = new AtomicBoolean();
     partitions

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.runtime.loop.ReadLane;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.Locate;
 import io.dure.runtime.partition.api.Partitions.LocateOutcome;
@@ -63,7 +64,8 @@ class FetchFromFollowerTest {
     return client.read(
         from,
         partition,
-        new ReadRequest(offset, 1 << 20, leaderEpoch, -1, Isolation.READ_UNCOMMITTED, near));
+        new ReadRequest(
+            offset, 1 << 20, leaderEpoch, -1, Isolation.READ_UNCOMMITTED, near, new ReadLane()));
   }
 
   private void assertRedirectedToLeader(ReadOutcome outcome) {

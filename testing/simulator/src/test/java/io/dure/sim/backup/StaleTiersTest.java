@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.runtime.loop.ReadLane;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
@@ -36,7 +37,8 @@ class StaleTiersTest extends TierScenario {
     assertThat(site.cluster.node(follower).image().backup().remoteOf(id()).end()).isLessThan(3);
 
     var request =
-        new Partitions.ReadRequest(0, 100, -1, -1, Isolation.READ_UNCOMMITTED, Set.of(follower));
+        new Partitions.ReadRequest(
+            0, 100, -1, -1, Isolation.READ_UNCOMMITTED, Set.of(follower), new ReadLane());
     var outcome = new SimClient.Pending<ReadOutcome>();
     partitionsOf(follower).read(id(), request, Runnable::run, outcome);
     site.await("the response", outcome::isDone);

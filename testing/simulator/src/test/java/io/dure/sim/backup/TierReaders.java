@@ -5,6 +5,7 @@ import io.dure.base.CheckFailed;
 import io.dure.base.DiskException;
 import io.dure.log.format.LogRecord;
 import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.ReadLane;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.Locate;
@@ -142,10 +143,8 @@ final class TierReaders {
             -1,
             -1,
             isolation,
-            broker
-                .filter(_ -> rng.below(3) == 0)
-                .map(it -> Set.of(it.sim().id()))
-                .orElse(Set.of()));
+            broker.filter(_ -> rng.below(3) == 0).map(it -> Set.of(it.sim().id())).orElse(Set.of()),
+            new ReadLane());
     return this.<Fetched>call(
             broker,
             (sim, done) ->

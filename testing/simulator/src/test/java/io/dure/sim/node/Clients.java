@@ -6,6 +6,7 @@ import io.dure.base.PartitionId;
 import io.dure.log.segment.LogSlice;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.runtime.loop.ReadLane;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
 import io.dure.runtime.partition.api.Partitions.Isolation;
@@ -248,7 +249,8 @@ final class Clients {
                 Isolation.READ_UNCOMMITTED,
                 // Half of the consumers are in the rack of the broker that they fetch from, even if
                 // it is a follower.
-                offset % 2 == 0 ? Set.of(from) : Set.of()),
+                offset % 2 == 0 ? Set.of(from) : Set.of(),
+                new ReadLane()),
             Runnable::run,
             outcome -> {
               if (outcome instanceof ReadOutcome.Found found && found.slice().sizeBytes() > 0) {

@@ -3,6 +3,7 @@ package io.dure.sim.sweep;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.log.segment.AbortedTxn;
+import io.dure.runtime.loop.ReadLane;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.Locate;
 import io.dure.runtime.partition.api.Partitions.LocateOutcome;
@@ -201,7 +202,8 @@ final class CheckingConsumer {
 
   private ReadOutcome read(NodeId broker, long offset, int maxBytes, Isolation isolation) {
     // The consumer is in the broker's rack, so followers serve it, too.
-    var request = new ReadRequest(offset, maxBytes, -1, -1, isolation, Set.of(broker));
+    var request =
+        new ReadRequest(offset, maxBytes, -1, -1, isolation, Set.of(broker), new ReadLane());
     var response = new AtomicReference<ReadOutcome>();
     brokers.await(
         "the store returns offset " + offset,

@@ -13,6 +13,7 @@ import io.dure.metadata.PartitionImage;
 import io.dure.model.Traffic;
 import io.dure.rpc.CorruptRange;
 import io.dure.runtime.loop.Loop;
+import io.dure.runtime.loop.ReadLane;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -272,11 +273,15 @@ public interface Partitions {
       int leaderEpoch,
       int lastFetchedEpoch,
       Isolation isolation,
-      Set<NodeId> near) {
+      Set<NodeId> near,
+      ReadLane lane) {
+    /** The {@code maxBytes} of a read that finds no records, and needs no disk. */
+    public static final int OFFSETS_ONLY = -1;
+
     /** Creates a read that only the leader may serve. */
     public ReadRequest(
         long offset, int maxBytes, int leaderEpoch, int lastFetchedEpoch, Isolation isolation) {
-      this(offset, maxBytes, leaderEpoch, lastFetchedEpoch, isolation, Set.of());
+      this(offset, maxBytes, leaderEpoch, lastFetchedEpoch, isolation, Set.of(), new ReadLane());
     }
   }
 
@@ -368,10 +373,21 @@ public interface Partitions {
   }
 
   /** Looks up an offset in a partition that this node leads. */
+  default void locate(
+      PartitionId partition,
+      Locate what,
+      int leaderEpoch,
+      Executor caller,
+      Consumer<LocateOutcome> done) {
+    locate(partition, what, leaderEpoch, new ReadLane(), caller, done);
+  }
+
+  /** Performs one of the lookups of a request, which share a lane. */
   void locate(
       PartitionId partition,
       Locate what,
       int leaderEpoch,
+      ReadLane lane,
       Executor caller,
       Consumer<LocateOutcome> done);
 

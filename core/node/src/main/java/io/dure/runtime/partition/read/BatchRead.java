@@ -3,8 +3,10 @@ package io.dure.runtime.partition.read;
 import io.dure.log.segment.AbortedTxn;
 import io.dure.log.segment.ConsumerBatches;
 import io.dure.log.segment.LogSlice;
+import io.dure.runtime.loop.ReadLane;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
+import io.dure.runtime.partition.api.Partitions.ReadRequest;
 import io.dure.runtime.partition.api.RemoteLogs;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import java.util.List;
@@ -29,18 +31,21 @@ final class BatchRead {
 
   /** Reads from the batch that contains the offset, whether or not it has records. */
   ReadOutcome.InLog asStored(long offset) {
-    return attempt(offset, () -> slice(offset));
+    return attempt(offset, new ReadLane(), () -> slice(offset));
   }
 
   /** Reads the batches that {@link ConsumerBatches} selects, which may be in the next tier. */
-  ReadOutcome.InLog forConsumer(long offset) {
-    return attempt(offset, () -> ConsumerBatches.read(offset, end, this::slice));
+  ReadOutcome.InLog forConsumer(long offset, ReadLane lane) {
+    if (maxBytes == ReadRequest.OFFSETS_ONLY) {
+      return found(offset, LogSlice.emptyAt(offset));
+    }
+    return attempt(offset, lane, () -> ConsumerBatches.read(offset, end, this::slice));
   }
 
-  private ReadOutcome.InLog attempt(long offset, Supplier<Optional<LogSlice>> read) {
+  private ReadOutcome.InLog attempt(long offset, ReadLane lane, Supplier<Optional<LogSlice>> read) {
     return host.groupCommitLog()
         .loads()
-        .attempt(() -> outcome(offset, read.get()))
+        .attempt(lane, () -> outcome(offset, read.get()))
         .orElseGet(() -> loading(lastOffset));
   }
 

@@ -7,6 +7,7 @@ import io.dure.log.format.EpochHistory;
 import io.dure.log.format.LogPosition;
 import io.dure.log.segment.TimedOffset;
 import io.dure.replication.Role;
+import io.dure.runtime.loop.ReadLane;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.Locate;
 import io.dure.runtime.partition.api.Partitions.LocateOutcome;
@@ -34,6 +35,7 @@ public final class OffsetLookup {
   private final ReplicaHost host;
   private final Locate what;
   private final int leaderEpoch;
+  private final ReadLane lane;
   private final Consumer<LocateOutcome> done;
   private Optional<Search> search = Optional.empty();
 
@@ -41,10 +43,11 @@ public final class OffsetLookup {
    * @param leaderEpoch the leader epoch known to the client, or -1
    */
   public OffsetLookup(
-      ReplicaHost host, Locate what, int leaderEpoch, Consumer<LocateOutcome> done) {
+      ReplicaHost host, Locate what, int leaderEpoch, ReadLane lane, Consumer<LocateOutcome> done) {
     this.host = host;
     this.what = what;
     this.leaderEpoch = leaderEpoch;
+    this.lane = lane;
     this.done = done;
   }
 
@@ -122,7 +125,8 @@ public final class OffsetLookup {
       return Optional.of(new LocateOutcome.Rejected(WireError.NOT_LEADER_OR_FOLLOWER));
     }
     try {
-      Optional<LocateOutcome> outcome = host.groupCommitLog().loads().attempt(this::locateNow);
+      Optional<LocateOutcome> outcome =
+          host.groupCommitLog().loads().attempt(lane, this::locateNow);
       host.log()
           .takeUnreadable()
           .ifPresent(batch ->

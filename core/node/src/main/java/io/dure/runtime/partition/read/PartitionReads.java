@@ -130,7 +130,7 @@ public final class PartitionReads {
 
   private static ReadOutcome found(ReplicaHost host, ReadRequest request) {
     return new BatchRead(host, request.maxBytes(), request.isolation())
-        .forConsumer(request.offset());
+        .forConsumer(request.offset(), request.lane());
   }
 
   private static long start(ReplicaHost host) {
