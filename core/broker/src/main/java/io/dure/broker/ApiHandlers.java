@@ -408,7 +408,7 @@ public record ApiHandlers(
         ApiKeys.API_VERSIONS, Permission.NONE, new ApiVersionsHandler(cluster, table.served()));
     return new ApiHandlers(
         table,
-        new Dispatcher(table, authorization, quotas),
+        new Dispatcher(table, authorization, quotas, broker.partitions()::tryAdmitWrite),
         reports,
         telemetry,
         authorization,

@@ -24,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.slf4j.Logger;
@@ -55,16 +56,30 @@ public final class Dispatcher implements RequestSink {
   private final Operations table;
   private final Authorization authorization;
   private final ClientQuotas quotas;
+  private final IntPredicate admitsWrite;
 
-  Dispatcher(Operations table, Authorization authorization, ClientQuotas quotas) {
+  /**
+   * @param admitsWrite implements {@link #tryAdmitWrite}
+   */
+  Dispatcher(
+      Operations table,
+      Authorization authorization,
+      ClientQuotas quotas,
+      IntPredicate admitsWrite) {
     this.table = table;
     this.authorization = authorization;
     this.quotas = quotas;
+    this.admitsWrite = admitsWrite;
   }
 
   @Override
   public Set<ApiKeys> served() {
     return table.served();
+  }
+
+  @Override
+  public boolean tryAdmitWrite(int sizeBytes) {
+    return admitsWrite.test(sizeBytes);
   }
 
   @Override

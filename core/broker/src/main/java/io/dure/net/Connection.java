@@ -17,6 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.kafka.common.network.PlaintextTransportLayer;
 import org.apache.kafka.common.network.TransportLayer;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +44,8 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
 
   /** Acquires memory for requests whose decoded form is much larger than their frame. */
   private final MemoryClaim decodedClaim;
+
+  private final WriteTurns.Client writeTurn;
 
   /** Empty if the listener does not require SASL authentication. */
   private final Optional<ConnectionLogin> login;
@@ -107,7 +110,8 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
     this.responses =
         new ResponseAccount(
             inbound.responseMemory(), unsent, () -> sockets.loop().run(this::evict));
-    this.decodedClaim = new MemoryClaim(sockets, this::onDecodedMemory);
+    this.decodedClaim = new MemoryClaim(sockets, this::retryHeld);
+    this.writeTurn = sockets.writeTurns().newClient(this::retryHeld);
     this.login =
         accepted
             .security()
@@ -291,7 +295,9 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
       }
       case RequestFrame _ when !admission.tryAdmit(frame, sink) -> {}
       case RequestFrame _ when departure.discards(request) -> frames.free(frame);
-      case RequestFrame.Decoded decoded when !acquireMemoryFor(decoded) -> frames.hold(frame);
+      case RequestFrame.Decoded decoded
+          when !(hasTurn(decoded, frame, sink.get()) && acquireMemoryFor(decoded)) ->
+          frames.hold(frame);
       case RequestFrame.Decoded decoded -> {
         admission.countAsRequest(frame);
         requests.start(decoded, frame, sink.get());
@@ -336,13 +342,18 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
     }
   }
 
+  private boolean hasTurn(RequestFrame.Decoded request, ByteBuffer frame, RequestSink sink) {
+    return request.api() != ApiKeys.PRODUCE
+        || writeTurn.tryStart(frame.limit(), requests.inFlightBytes(), sink::tryAdmitWrite);
+  }
+
   private boolean acquireMemoryFor(RequestFrame.Decoded request) {
     long bytes = RequestPipeline.decodedBytes(request);
     return bytes == 0
         || decodedClaim.tryAcquire(inbound.memory(), RequestMemory.Kind.DECODED, bytes);
   }
 
-  private void onDecodedMemory() {
+  private void retryHeld() {
     if (unsent.closeReason().isEmpty()) {
       frames.release();
     }
@@ -426,7 +437,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
       }
       return;
     }
-    if (frames.isWaitingForMemory() || decodedClaim.isWaiting()) {
+    if (frames.isWaitingForMemory() || decodedClaim.isWaiting() || writeTurn.isWaiting()) {
       lastTrafficMs =
           inbound.nowMs(); // the client is not idle; the broker is not reading its socket
     }
@@ -480,6 +491,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
     admission.close(peer.isEmpty() && !remoteEnd.isJoining());
     frames.close();
     decodedClaim.close();
+    writeTurn.close();
     unsent.clear();
     responses.update();
     login.ifPresent(ConnectionLogin::close);

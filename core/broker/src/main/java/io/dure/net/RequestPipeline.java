@@ -82,6 +82,10 @@ final class RequestPipeline {
     return inFlight.isEmpty();
   }
 
+  long inFlightBytes() {
+    return inFlightBytes;
+  }
+
   /** Returns whether a request in flight expects a response. */
   boolean owesResponse() {
     return inFlight.stream().anyMatch(ResponseSlot::expectsResponse);

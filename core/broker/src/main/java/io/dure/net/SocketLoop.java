@@ -74,6 +74,7 @@ public final class SocketLoop implements IoSource {
   private ArrayList<Channel> dirty = new ArrayList<>();
   private ArrayList<Channel> flushing = new ArrayList<>();
   private Loop loop = Unattached.LOOP;
+  private WriteTurns writeTurns = new WriteTurns(loop);
 
   public SocketLoop() {
     try {
@@ -86,11 +87,16 @@ public final class SocketLoop implements IoSource {
   /** Sets the event loop that polls these sockets. Called once, before that loop starts. */
   public void attach(Loop owner) {
     loop = owner;
+    writeTurns = new WriteTurns(owner);
     owner.schedule(CHECK_INTERVAL_MS, this::check);
   }
 
   public Loop loop() {
     return loop;
+  }
+
+  WriteTurns writeTurns() {
+    return writeTurns;
   }
 
   /** Returns the read buffer shared by all sockets of the loop. Valid until the next read. */

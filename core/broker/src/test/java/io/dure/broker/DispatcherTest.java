@@ -73,7 +73,8 @@ class DispatcherTest {
               seen.add(context.access());
               reply.send(new ProduceResponseData());
             });
-    return new Dispatcher(table, new Authorization(authorizer, cluster, log), cluster.quotas());
+    return new Dispatcher(
+        table, new Authorization(authorizer, cluster, log), cluster.quotas(), _ -> true);
   }
 
   private final class RecordingResponder implements Responder.Admin {

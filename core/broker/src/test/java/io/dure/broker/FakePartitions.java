@@ -107,6 +107,11 @@ public class FakePartitions implements Partitions {
   }
 
   @Override
+  public boolean tryAdmitWrite(int sizeBytes) {
+    return true;
+  }
+
+  @Override
   public void setRemoteLogs(RemoteLogs logs) {}
 
   @Override

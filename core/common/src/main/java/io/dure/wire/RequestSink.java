@@ -26,6 +26,11 @@ public interface RequestSink {
    */
   Set<ApiKeys> served();
 
+  /** Returns whether the disk has time for a produce request now, and counts the request if so. */
+  default boolean tryAdmitWrite(int sizeBytes) {
+    return true;
+  }
+
   /**
    * Records a new client connection. Returns the number of milliseconds for which its first request
    * is throttled because this address exceeds its connection rate quota.

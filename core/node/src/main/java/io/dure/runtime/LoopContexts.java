@@ -13,6 +13,7 @@ import io.dure.runtime.durability.Journal;
 import io.dure.runtime.durability.JournaledLogs;
 import io.dure.runtime.durability.RecoveryBacklog;
 import io.dure.runtime.durability.SkipBudget;
+import io.dure.runtime.durability.WriteBacklog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.ReplicationThrottle;
 import io.dure.runtime.loop.Loop;
@@ -43,6 +44,8 @@ final class LoopContexts {
   private final ReplicaStates states;
   private final Journal journal;
   private final SkipBudget skipBudget = new SkipBudget();
+  private final WriteBacklog produced;
+  private final WriteBacklog replicated;
   private final List<LoopContext> contexts = new ArrayList<>();
 
   /** Reads the node's durable state from disk. This call blocks. */
@@ -53,6 +56,8 @@ final class LoopContexts {
       BiFunction<Loop, Integer, PeerSender> senders) {
     this.settings = settings;
     this.environment = environment;
+    this.produced = new WriteBacklog(environment.clock()::nowMs);
+    this.replicated = new WriteBacklog(environment.clock()::nowMs);
 
     var diskSpace =
         new DiskSpaceGuard(
@@ -145,6 +150,8 @@ final class LoopContexts {
         journal,
         new JournalLimits(settings.journal().minAppends(), settings.journal().entryBytes()),
         skipBudget,
+        produced,
+        replicated,
         new JournaledLogs(loop, clock::nowMs, journal::filledFiles, tails::ownBytes),
         new DeferredFlushes(clock::nowMs, MEMORY_FLUSHES_PER_TICK, () -> {}),
         new RecoveryBacklog(settings.recoveryBacklogBytes() / environment.loops().size()),

@@ -11,6 +11,8 @@ import io.dure.runtime.tail.TailCache;
 /**
  * The state shared by the {@link DurabilityHost}s of one event loop.
  *
+ * @param produced the appends of all leaders on this node that wait for the disk
+ * @param replicated those of all followers
  * @param memoryLogs the logs that have acknowledged records from the page cache
  * @param followersAreRead whether consumers may fetch from followers
  */
@@ -23,6 +25,8 @@ public record DurabilityContext(
     Journal journal,
     JournalLimits journalLimits,
     SkipBudget skipBudget,
+    WriteBacklog produced,
+    WriteBacklog replicated,
     JournaledLogs journaledLogs,
     DeferredFlushes memoryLogs,
     RecoveryBacklog recoveryBacklog,

@@ -58,6 +58,7 @@ public final class DurabilityHost implements DeferredFlushes.Log, RecoveryBacklo
   private final PartitionLog log;
   private final Owner owner;
   private final Durability core;
+  private final BacklogShare backlog = new BacklogShare();
 
   /** The number of disk tasks in progress. */
   private int tasks;
@@ -137,6 +138,9 @@ public final class DurabilityHost implements DeferredFlushes.Log, RecoveryBacklo
   /** Must be called after every append. */
   public void onAppended(BatchSpan records, boolean asLeader) {
     appendsAsLeader = asLeader;
+    if (stopped.isEmpty() && !log.settings().acknowledgesUnflushed()) {
+      backlog.onAppended(asLeader ? context.produced() : context.replicated(), records.sizeBytes());
+    }
     if (isCached) {
       context.journaledLogs().onAppended(records.sizeBytes());
     }
@@ -311,10 +315,12 @@ public final class DurabilityHost implements DeferredFlushes.Log, RecoveryBacklo
     FlushTicket ticket = log.beginFlush();
     var task = new LogFileTask(isCached ? budgeted(ticket) : ticket::run, DiskException::isFull);
     Runnable written = context.journaledLogs().rounds().onWrite();
+    long position = backlog.position();
     Runnable end =
         register(
             task,
             failure -> {
+              backlog.onDurable(position);
               onFlushEnded(ticket, failure);
               written.run();
             });
@@ -401,6 +407,7 @@ public final class DurabilityHost implements DeferredFlushes.Log, RecoveryBacklo
   private void writeJournal(DurabilityEffect.WriteJournal entry) {
     long generation = entry.generation();
     long end = entry.end();
+    long position = backlog.position();
     Runnable written = context.journaledLogs().rounds().onWrite();
     context
         .journal()
@@ -411,6 +418,7 @@ public final class DurabilityHost implements DeferredFlushes.Log, RecoveryBacklo
             entry.batches(),
             context.loop(),
             file -> {
+              file.ifPresent(_ -> backlog.onDurable(position));
               on(new DurabilityEvent.JournalWritten(generation, end, file));
               written.run();
             });
@@ -443,6 +451,7 @@ public final class DurabilityHost implements DeferredFlushes.Log, RecoveryBacklo
   /** Stops handling events. {@code onTaskEnded} runs whenever a pending disk task completes. */
   public void stop(Runnable onTaskEnded) {
     stopped = Optional.of(onTaskEnded);
+    backlog.onDurable(backlog.position());
     leaveQueues();
     context.recoveryBacklog().remove(this);
     afterFlush = List.of();

@@ -193,6 +193,11 @@ public final class PartitionRouter implements Partitions {
   }
 
   @Override
+  public boolean tryAdmitWrite(int sizeBytes) {
+    return replicasByLoop.getFirst().context().durability().produced().tryAdmit(sizeBytes);
+  }
+
+  @Override
   public void appendUnsequenced(
       PartitionId partition,
       UnsequencedBatch batch,

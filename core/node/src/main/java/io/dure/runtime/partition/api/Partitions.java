@@ -391,6 +391,9 @@ public interface Partitions {
       Executor caller,
       Consumer<LocateOutcome> done);
 
+  /** Returns whether the disk has time for a produce request now, and counts the request if so. */
+  boolean tryAdmitWrite(int sizeBytes);
+
   sealed interface Locate {
     record Earliest() implements Locate {}
 

@@ -32,6 +32,9 @@ public final class ReplicaInbox {
   /** Smaller appends may be the markers of a failover, and hardly fill a disk. */
   private static final int MIN_COPIED_BYTES = 16 << 10;
 
+  /** Smaller appends hardly load a disk, and their producers must keep their latency. */
+  private static final int MIN_DROPPED_BYTES = 8 << 10;
+
   private final ReplicaHost host;
   private final LogDirectory files;
 
@@ -54,8 +57,8 @@ public final class ReplicaInbox {
   }
 
   /**
-   * Handles a message from another replica. Records that do not fit on the disk are dropped, and
-   * the leader resends them.
+   * Handles a message from another replica. Records for which the disk lacks space or time are
+   * dropped, and the leader resends them.
    */
   public void onMessage(NodeId from, ReplicaMessage message) {
     int recordBytes =
@@ -106,7 +109,7 @@ public final class ReplicaInbox {
         (sizeBytes > 0 && host.isLearner())
             ? space.acceptsCopy(sizeBytes)
             : space.acceptsReplication(sizeBytes) && !isCopyWithoutRoom(sizeBytes);
-    if (host.isClosed() || (!host.partition().isInternal() && !fits)) {
+    if (host.isClosed() || (!host.partition().isInternal() && (!fits || isTooFast(sizeBytes)))) {
       return false;
     }
     try {
@@ -120,6 +123,14 @@ public final class ReplicaInbox {
       }
       return false;
     }
+  }
+
+  /**
+   * A follower with a slower disk than its leaders falls behind, and catches up at its own pace.
+   */
+  private boolean isTooFast(int sizeBytes) {
+    return sizeBytes >= MIN_DROPPED_BYTES
+        && host.services().context().durability().replicated().isOverloaded();
   }
 
   /**

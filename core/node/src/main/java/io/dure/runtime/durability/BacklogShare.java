@@ -1,0 +1,32 @@
+package io.dure.runtime.durability;
+
+import org.jspecify.annotations.Nullable;
+
+/** The part that one log has in a {@link WriteBacklog}. Accessed only from the log's event loop. */
+final class BacklogShare {
+  private @Nullable WriteBacklog backlog;
+  private long appendedBytes;
+  private long durableBytes;
+
+  /** The backlog changes with the replica's role, and the earlier one then forgets the log. */
+  void onAppended(WriteBacklog to, int bytes) {
+    if (!to.equals(backlog)) {
+      onDurable(appendedBytes);
+      backlog = to;
+    }
+    appendedBytes += bytes;
+    to.onAppended(bytes);
+  }
+
+  /** Returns the position that a write which begins now reaches. */
+  long position() {
+    return appendedBytes;
+  }
+
+  void onDurable(long position) {
+    if (backlog != null && position > durableBytes) {
+      backlog.onDurable(position - durableBytes);
+      durableBytes = position;
+    }
+  }
+}
