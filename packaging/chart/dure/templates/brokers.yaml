@@ -210,9 +210,10 @@ spec:
             - name: external
               containerPort: 9094
             {{- end }}
+          # An update or a drain stops the next broker when this one is ready, so it must have caught up.
           readinessProbe:
             httpGet:
-              path: /health/ready
+              path: /health/synced
               port: console
               scheme: {{ $scheme }}
             periodSeconds: 3

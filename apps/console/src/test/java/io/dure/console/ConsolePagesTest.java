@@ -147,6 +147,20 @@ class ConsolePagesTest {
   }
 
   @Test
+  void syncedProbeAlsoWaitsForTheReplicas() throws Exception {
+    assertThat(get("/health/synced").statusCode()).isEqualTo(200);
+
+    node.unsyncedReplicas = 3;
+    assertThat(get("/health/ready").statusCode()).isEqualTo(200);
+    assertThat(get("/health/synced").statusCode()).isEqualTo(503);
+    assertThat(get("/health/synced").body()).contains("not in sync yet: 3");
+
+    node.unsyncedReplicas = 0;
+    node.waitsFor = List.of("no leader is known");
+    assertThat(get("/health/synced").statusCode()).isEqualTo(503);
+  }
+
+  @Test
   void unknownHostHeaderIsRejected() throws Exception {
     assertThat(raw("/api/pulse", "evil.example")).isEqualTo("421");
     assertThat(raw("/", "evil.example:" + at.port())).isEqualTo("421");

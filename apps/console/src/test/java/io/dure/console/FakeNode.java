@@ -86,6 +86,7 @@ public final class FakeNode
   public volatile ClusterImage image = ClusterImage.EMPTY;
   public volatile Map<Integer, Long> silentPeersMs = Map.of();
   public volatile List<String> waitsFor = List.of();
+  public volatile int unsyncedReplicas;
   public volatile long wallMs = 1_000_000;
   public volatile Optional<Long> certificateEndsMs = Optional.empty();
   public final List<String> operations = new CopyOnWriteArrayList<>();
@@ -269,6 +270,11 @@ public final class FakeNode
   @Override
   public List<String> waitsFor() {
     return waitsFor;
+  }
+
+  @Override
+  public int unsyncedReplicas() {
+    return unsyncedReplicas;
   }
 
   @Override

@@ -18,6 +18,7 @@ final class NodeThreads implements ThreadActivity, AutoCloseable {
   private final List<SocketLoop> sockets = new ArrayList<>();
   private final Flusher flusher;
   private final Flusher reader;
+  private final Flusher opener;
   private final Flusher chores;
   private final Flusher planner;
 
@@ -25,6 +26,7 @@ final class NodeThreads implements ThreadActivity, AutoCloseable {
     flusher = new Flusher("flusher", sizing.flushThreads(), fatal);
     // Each additional read in progress would lengthen the queue in which flushes wait.
     reader = new Flusher("reader", sizing.loops(), fatal);
+    opener = new Flusher("opener", sizing.flushThreads() / 4, fatal);
     chores = new Flusher("chores", sizing.backgroundThreads(), fatal);
     planner = new Flusher("planner", 1, fatal);
     for (int i = 0; i < sizing.loops(); i++) {
@@ -58,6 +60,11 @@ final class NodeThreads implements ThreadActivity, AutoCloseable {
   /** Returns the executor that loads records for consumers, with one thread for each event loop. */
   FlushQueue reader() {
     return new YieldingReads(reader, flusher);
+  }
+
+  /** Returns the executor that opens and recovers logs. */
+  Flusher opener() {
+    return opener;
   }
 
   /** Returns the executor for long background tasks: compaction and the removal of deleted logs. */
@@ -99,6 +106,7 @@ final class NodeThreads implements ThreadActivity, AutoCloseable {
     loops.forEach(EventLoop::close);
     flusher.close();
     reader.close();
+    opener.close();
     chores.close();
     planner.close();
   }

@@ -220,6 +220,7 @@ final class Server {
             () -> node,
             threads.sockets(),
             clock,
+            () -> threads.flusher().completed() + threads.opener().completed(),
             fatalErrors,
             List.of(
                 watchdog::close,
@@ -362,6 +363,7 @@ final class Server {
             List.copyOf(threads.loops()),
             threads.flusher(),
             threads.reader(),
+            threads.opener(),
             threads.chores(),
             threads.planner(),
             threads,

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,7 +21,11 @@ import org.slf4j.LoggerFactory;
  */
 final class Shutdown {
   private static final Logger log = LoggerFactory.getLogger(Shutdown.class);
+
+  /** How long closing may make no progress. Its total time grows with the number of logs. */
   private static final long CLOSE_TIMEOUT_MS = 8_000;
+
+  private static final long PROGRESS_CHECK_MS = 250;
   private static final long HAND_OVER_TIMEOUT_MS = 5_000;
 
   /** kafka-go never notices a closed connection, but refreshes its metadata every 6 s. */
@@ -34,22 +39,26 @@ final class Shutdown {
   private final Supplier<Optional<Node>> node;
   private final List<SocketLoop> sockets;
   private final Clock clock;
+  private final LongSupplier progress;
   private final FatalErrors fatalErrors;
   private final List<Runnable> closeActions;
 
   /**
    * @param node empty while the broker is starting
+   * @param progress grows while the disk completes work
    * @param closeActions the actions to run, in order, if the node was closed in time
    */
   Shutdown(
       Supplier<Optional<Node>> node,
       List<SocketLoop> sockets,
       Clock clock,
+      LongSupplier progress,
       FatalErrors fatalErrors,
       List<Runnable> closeActions) {
     this.node = node;
     this.sockets = sockets;
     this.clock = clock;
+    this.progress = progress;
     this.fatalErrors = fatalErrors;
     this.closeActions = List.copyOf(closeActions);
   }
@@ -66,7 +75,7 @@ final class Shutdown {
     if (clean) {
       closeActions.forEach(Runnable::run);
     } else {
-      log.warn("shutdown did not complete within {} ms", CLOSE_TIMEOUT_MS);
+      log.warn("shutdown has made no progress for {} ms", CLOSE_TIMEOUT_MS);
     }
     failure.ifPresent(LogSetup::haltWith);
     LogSetup.halt(clean ? 0 : 1);
@@ -86,13 +95,28 @@ final class Shutdown {
   }
 
   private boolean close() {
-    return node.get().map(here -> await(CLOSE_TIMEOUT_MS, here::close)).orElse(true);
+    var closed = new CountDownLatch(1);
+    node.get().ifPresentOrElse(here -> here.close(closed::countDown), closed::countDown);
+    long seen = progress.getAsLong();
+    for (long idleMs = 0; idleMs < CLOSE_TIMEOUT_MS; ) {
+      if (await(PROGRESS_CHECK_MS, closed)) {
+        return true;
+      }
+      long now = progress.getAsLong();
+      idleMs = now == seen ? idleMs + PROGRESS_CHECK_MS : 0;
+      seen = now;
+    }
+    return false;
   }
 
   /** Starts a step, and returns whether it has run its callback in time. */
   private static boolean await(long timeoutMs, Consumer<Runnable> step) {
     var done = new CountDownLatch(1);
     step.accept(done::countDown);
+    return await(timeoutMs, done);
+  }
+
+  private static boolean await(long timeoutMs, CountDownLatch done) {
     try {
       return done.await(timeoutMs, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {

@@ -84,6 +84,7 @@ final class LoopContexts {
               senders.apply(loop, contexts.size()),
               environment.flushes(),
               environment.reads(),
+              environment.recoveries(),
               environment.backgroundTasks(),
               environment.planning(),
               environment.disk(),

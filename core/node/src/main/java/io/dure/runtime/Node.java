@@ -403,6 +403,14 @@ public final class Node {
     return partitions;
   }
 
+  /**
+   * Returns the number of replicas that have yet to be opened or to catch up after the start.
+   * Failed replicas and those without a leader do not count, because waiting would not help them.
+   */
+  public int unsyncedReplicas() {
+    return replicasByLoop.stream().mapToInt(LoopReplicas::unsynced).sum();
+  }
+
   /** Returns the appointed leader of a partition in the committed image, if there is one. */
   public Optional<Partitions.Leadership> leaderForClients(PartitionId partition) {
     return completeImage().partition(partition).flatMap(Partitions.Leadership::of);

@@ -18,6 +18,7 @@ import java.util.List;
  * @param loops at least one event loop. The first owns the metadata, and all of them own partitions
  * @param flushes runs disk I/O that requests wait for
  * @param reads loads the records that consumers request from the device
+ * @param recoveries opens logs
  * @param backgroundTasks runs long-running disk I/O: compaction, scrubbing and file deletion
  * @param planning runs work that must not wait for disk I/O: the controller's computations, and the
  *     loans of {@code spareMemory}
@@ -31,6 +32,7 @@ public record NodeEnvironment(
     List<Loop> loops,
     FlushQueue flushes,
     FlushQueue reads,
+    FlushQueue recoveries,
     FlushQueue backgroundTasks,
     FlushQueue planning,
     ThreadActivity activity,

@@ -417,10 +417,12 @@ public final class Durability {
   }
 
   private void onClosed(long highWatermark) {
+    flushedEnd = logEnd;
     durableEnd = logEnd;
     storeEnd(highWatermark);
     if (!(mode instanceof Mode.Flush || mode instanceof Mode.Incomplete)) {
-      emit(new DurabilityEffect.RemoveMarkNow());
+      mode = new Mode.Unmarking();
+      emit(new DurabilityEffect.RemoveMark());
     }
   }
 

@@ -30,7 +30,7 @@ import java.util.function.LongSupplier;
 
 /**
  * The log of a partition: record batches in segments, with their leader epochs and producer state.
- * Confined to the partition's event loop, except for {@link FlushTicket#run}.
+ * Confined to the partition's event loop, except for {@link #open} and {@link FlushTicket#run}.
  *
  * <p>Appends write to the page cache or to a {@link BufferedTail}; {@link #beginFlush} and {@link
  * #flushed} make them durable. Truncations ({@link #truncateTo}, {@link #resetTo}) block until they
@@ -605,6 +605,20 @@ public final class PartitionLog implements AutoCloseable {
   /** Returns whether obsolete files will soon be freed. Those that a view pins do not count. */
   public boolean isFreeingFiles() {
     return logState.isFreeingFiles();
+  }
+
+  /**
+   * Starts the flush after which {@link #close} normally need not wait for the device. Its recovery
+   * point is not flushed, because losing it only lengthens the next recovery.
+   *
+   * @return empty if no flush is needed
+   */
+  public Optional<FlushTicket> beginLastFlush() {
+    if (!points.isUnfinished()) {
+      return Optional.empty();
+    }
+    points.requestRecoveryPoint();
+    return Optional.of(points.beginFlush());
   }
 
   /** Flushes everything, so that the next {@link #open} reads nothing, and closes the files. */

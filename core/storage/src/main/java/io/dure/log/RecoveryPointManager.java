@@ -418,11 +418,16 @@ final class RecoveryPointManager {
     return last.last().base();
   }
 
+  /** Returns whether the next {@link PartitionLog#open} would find work left by this process. */
+  boolean isUnfinished() {
+    return last.end() < logState.history().end()
+        || isRecoveryPointDue()
+        || !last.closed().equals(closedBefore(lastBase()));
+  }
+
   /** Flushes everything and moves the recovery point to the end. */
   void finishSync() {
-    if (last.end() < logState.history().end()
-        || isRecoveryPointDue()
-        || !last.closed().equals(closedBefore(lastBase()))) {
+    if (isUnfinished()) {
       logState.active().finish(logState.settings());
       flushSync();
       moveToEndSync();

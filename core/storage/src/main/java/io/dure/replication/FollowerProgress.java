@@ -14,10 +14,10 @@ final class FollowerProgress {
   private static final long NOT_LAGGING = -1;
 
   /**
-   * A learner is nearly caught up if it has everything that the log contained at most this long
-   * ago. Once it votes, commits may have to wait for it.
+   * A follower enters the ISR when it has everything that the log contained at most this long ago.
+   * Commits may then have to wait for it, because a learner votes or another broker is stopped.
    */
-  private static final long LEARNER_LAG_MS = 1_000;
+  private static final long ENTRY_LAG_MS = 1_000;
 
   final NodeId node;
   final Retry retry;
@@ -208,7 +208,7 @@ final class FollowerProgress {
         all
             || (laggingSinceMs == NOT_LAGGING
                 ? nearlyCaughtUp
-                : nowMs - laggingSinceMs <= LEARNER_LAG_MS);
+                : nowMs - laggingSinceMs <= ENTRY_LAG_MS);
     lagTarget = logEnd;
     laggingSinceMs = all ? NOT_LAGGING : nowMs;
   }
@@ -218,6 +218,11 @@ final class FollowerProgress {
         && begun
         && (voter || nearlyCaughtUp)
         && (laggingSinceMs == NOT_LAGGING || nowMs - laggingSinceMs <= lagMs);
+  }
+
+  /** A follower may lag more while it is in the ISR than when it enters. */
+  boolean belongsInIsr(long nowMs, long lagMs) {
+    return inSync(nowMs, lagMs) && (reportedInSync || nearlyCaughtUp);
   }
 
   boolean reportedInSync() {

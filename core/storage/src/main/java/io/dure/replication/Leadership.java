@@ -182,7 +182,7 @@ public final class Leadership {
     boolean changed = ownJoined != selfReported;
     for (FollowerProgress follower : followers) {
       follower.measureLag(logEnd, nowMs);
-      changed |= follower.inSync(nowMs, settings.inSyncLagMs()) != follower.reportedInSync();
+      changed |= follower.belongsInIsr(nowMs, settings.inSyncLagMs()) != follower.reportedInSync();
     }
     if (!changed) {
       inSyncDueMs = -1;
@@ -205,7 +205,7 @@ public final class Leadership {
       inSync.add(self);
     }
     for (FollowerProgress follower : followers) {
-      boolean now = follower.inSync(nowMs, settings.inSyncLagMs());
+      boolean now = follower.belongsInIsr(nowMs, settings.inSyncLagMs());
       follower.reportInSync(now);
       if (now) {
         inSync.add(follower.node);

@@ -283,7 +283,7 @@ class DurabilityTest {
     assertThat(step(new DurabilityEvent.Closed(10))).isEmpty();
 
     openEarly(Policy.MEMORY);
-    assertThat(step(new DurabilityEvent.Closed(10))).containsExactly(new RemoveMarkNow());
+    assertThat(step(new DurabilityEvent.Closed(10))).containsExactly(new RemoveMark());
   }
 
   // ---- the stored end ----

@@ -111,6 +111,8 @@ public final class SimNode {
   private final Node node;
   private boolean dead;
   private long clockSkewMs;
+  private long recoveryMs;
+  private long recoveredMs;
   private boolean frozen;
   private Predicate<PeerMessage> lost = _ -> false;
   private Optional<String> fatal = Optional.empty();
@@ -209,6 +211,7 @@ public final class SimNode {
                 List.copyOf(loops),
                 new Flushes(),
                 this::access,
+                this::recover,
                 this::access,
                 this::plan,
                 new Activity(),
@@ -277,6 +280,20 @@ public final class SimNode {
       }
       return us + Math.min(maxWaitUs, (disk.flushes() - flushes) * rng.between(100, maxFlushUs));
     };
+  }
+
+  /** Makes this process open one log at a time, each of which takes this long. */
+  public void slowDownRecovery(long ms) {
+    recoveryMs = ms;
+  }
+
+  private void recover(Runnable work, Executor owner, Runnable done) {
+    if (recoveryMs == 0) {
+      access(work, owner, done);
+    } else {
+      recoveredMs = Math.max(recoveredMs, scheduler.nowMs()) + recoveryMs;
+      scheduler.afterUs((recoveredMs - scheduler.nowMs()) * 1_000, () -> finish(work, owner, done));
+    }
   }
 
   /** One plan in eight is so slow that the metadata or the controller is likely to change first. */

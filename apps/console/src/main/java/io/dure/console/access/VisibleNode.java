@@ -53,6 +53,11 @@ public final class VisibleNode implements NodeView {
   }
 
   @Override
+  public int unsyncedReplicas() {
+    return node.unsyncedReplicas();
+  }
+
+  @Override
   public Optional<Quorum> quorum() {
     return node.quorum();
   }

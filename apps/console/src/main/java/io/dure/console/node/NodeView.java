@@ -27,6 +27,9 @@ public interface NodeView {
    */
   List<String> waitsFor();
 
+  /** Returns the number of this broker's replicas that have yet to catch up after its start. */
+  int unsyncedReplicas();
+
   /**
    * Returns this broker's view of the metadata quorum, or empty until it has joined the cluster.
    */

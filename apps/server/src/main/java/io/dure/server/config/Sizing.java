@@ -76,7 +76,7 @@ public record Sizing(
     return new Sizing(
         machine,
         loops,
-        Math.clamp(2L * loops, 8, 64),
+        Math.clamp(2L * loops, 16, 64),
         Math.clamp(loops / 2, 2, 16),
         tailCacheBytes,
         tailCacheGrows,

@@ -107,6 +107,11 @@ public final class InProcessNodeView implements LocalNode {
   }
 
   @Override
+  public int unsyncedReplicas() {
+    return node.get().map(Node::unsyncedReplicas).orElse(0);
+  }
+
+  @Override
   public List<String> waitsFor() {
     Optional<Node> here = node.get();
     if (here.isEmpty()) {

@@ -18,9 +18,9 @@ class SizingTest {
   @ParameterizedTest
   @CsvSource({
     // processors, heap in MiB, loops, flush threads, background threads, tail cache in MiB
-    "1, 128, 1, 8, 2, 32",
-    "2, 6144, 1, 8, 2, 384",
-    "8, 8192, 4, 8, 2, 384",
+    "1, 128, 1, 16, 2, 32",
+    "2, 6144, 1, 16, 2, 384",
+    "8, 8192, 4, 16, 2, 384",
     "64, 16384, 32, 64, 16, 2048",
     "64, 4096, 32, 64, 16, 1024",
     "64, 256, 8, 16, 4, 64"

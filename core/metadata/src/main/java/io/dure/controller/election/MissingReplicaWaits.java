@@ -38,6 +38,9 @@ final class MissingReplicaWaits {
   /** For each missing broker, the number of elections that wait for it. */
   private final Map<NodeId, Integer> awaited = new TreeMap<>();
 
+  /** The time at which each broker last responded for a replica. */
+  private final Map<NodeId, Long> respondedMs = new HashMap<>();
+
   /** A wait for a broker that the next tick reports. */
   private Optional<Wait> unreported = Optional.empty();
 
@@ -62,6 +65,11 @@ final class MissingReplicaWaits {
     quorumWait = Optional.of(new Wait(event.missing(), event.sinceMs()));
   }
 
+  /** Records progress of a broker that may be opening its replicas, which restarts its waits. */
+  void onResponse(NodeId broker) {
+    respondedMs.put(broker, context.nowMs());
+  }
+
   /** Returns whether an election with enough responses has to wait, and starts its wait. */
   boolean checkAndStartWait(PartitionElection election, PartitionImage partition) {
     long waitMs = context.settings().uncleanRestartWaitMs();
@@ -71,6 +79,11 @@ final class MissingReplicaWaits {
     }
     Wait before = waits.get(partition.id());
     long sinceMs = before == null ? startMs(missing) : before.sinceMs();
+    for (NodeId node : missing) {
+      if (context.image().isLive(node)) {
+        sinceMs = Math.max(sinceMs, respondedMs.getOrDefault(node, sinceMs));
+      }
+    }
     if (context.nowMs() - sinceMs < waitMs) {
       var wait = new Wait(missing, sinceMs);
       forget(partition.id());

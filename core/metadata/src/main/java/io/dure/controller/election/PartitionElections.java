@@ -305,6 +305,7 @@ public final class PartitionElections {
     }
     if (response.epoch() != ControllerEvent.FenceResponse.DISK_FAILED) {
       probes.end(event.from(), response.partition());
+      waits.onResponse(event.from());
     }
     PartitionElection partitionElection = open.get(response.partition());
     if (partitionElection != null) {

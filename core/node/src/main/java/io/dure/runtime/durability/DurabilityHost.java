@@ -467,7 +467,17 @@ public final class DurabilityHost implements DeferredFlushes.Log, RecoveryBacklo
     return flushFailed;
   }
 
-  /** Called when the log has been flushed and closed after {@link #stop}. */
+  /** Starts the last flush after {@link #stop}, while no disk I/O is in progress. */
+  public void flushForClose() {
+    log.beginLastFlush()
+        .ifPresent(ticket ->
+            inBackground(
+                new LogFileTask(ticket::run, DiskException::isFull),
+                failure ->
+                    failure.ifPresentOrElse(this::onFlushFailed, () -> log.flushed(ticket))));
+  }
+
+  /** Starts to remove the mark of a log that has been flushed and closed after {@link #stop}. */
   public void onClosed() {
     step(new DurabilityEvent.Closed(owner.highWatermark()));
   }

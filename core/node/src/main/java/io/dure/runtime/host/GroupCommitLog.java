@@ -9,7 +9,10 @@ import io.dure.runtime.durability.DurabilityHost;
 import io.dure.runtime.durability.OpenedLog;
 import io.dure.runtime.storage.RecentRecords;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +52,8 @@ public final class GroupCommitLog {
   /** The action with which {@link #close} closes the files instead of flushing them. */
   private Optional<Runnable> closing = Optional.empty();
 
-  private Optional<Runnable> whenClosed = Optional.empty();
+  /** The remaining steps of {@link #close}. Each waits for the disk I/O of the one before. */
+  private Optional<Queue<Runnable>> closeSteps = Optional.empty();
 
   public GroupCommitLog(LoopContext context, OpenedLog opened, DurabilityHost.Owner owner) {
     this.context = context;
@@ -231,7 +235,8 @@ public final class GroupCommitLog {
       then.run();
       return;
     }
-    whenClosed = Optional.of(then);
+    closeSteps =
+        Optional.of(new ArrayDeque<>(List.of(this::flushForClose, this::closeFiles, then)));
     durability.stop(this::closeIfIdle);
     closeIfIdle();
   }
@@ -248,23 +253,35 @@ public final class GroupCommitLog {
     closing = Optional.of(() -> log.closeForRecovery(offset, damage));
   }
 
+  private void flushForClose() {
+    if (closing.isEmpty() && !durability.hasFlushFailed()) {
+      durability.flushForClose();
+    }
+  }
+
+  private void closeFiles() {
+    if (durability.hasFlushFailed()) {
+      skipFlushOnClose();
+    }
+    closing.orElse(this::closeCleanly).run();
+  }
+
   private void closeCleanly() {
     log.close();
     durability.onClosed();
   }
 
   private void closeIfIdle() {
-    if (!durability.isWorking() && working == 0 && !abandoned && whenClosed.isPresent()) {
-      if (durability.hasFlushFailed()) {
-        skipFlushOnClose();
-      }
-      closing.orElse(this::closeCleanly).run();
-      whenClosed.get().run();
+    while (!durability.isWorking()
+        && working == 0
+        && !abandoned
+        && closeSteps.filter(steps -> !steps.isEmpty()).isPresent()) {
+      closeSteps.get().remove().run();
     }
   }
 
   public boolean isClosing() {
-    return abandoned || whenClosed.isPresent();
+    return abandoned || closeSteps.isPresent();
   }
 
   /**

@@ -37,6 +37,7 @@ public record LoopContext(
     PeerSender sender,
     FlushQueue flushes,
     FlushQueue reads,
+    FlushQueue recoveries,
     FlushQueue backgroundTasks,
     FlushQueue planning,
     Disk disk,

@@ -4,6 +4,7 @@ import io.dure.base.DiskException;
 import io.dure.base.Identity;
 import io.dure.base.Incarnation;
 import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
 import io.dure.config.CoordinatorKeys;
 import io.dure.config.Setting;
 import io.dure.log.settings.LogSettings;
@@ -14,14 +15,12 @@ import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.runtime.durability.OpenedLog;
 import io.dure.runtime.host.LoopContext;
-import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.append.ProducerMemory;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.runtime.partition.replica.ReplicaInbox;
 import io.dure.runtime.partition.replica.ReplicaServices;
 import io.dure.runtime.settings.LogSettingsFactory;
 import io.dure.runtime.settings.NodeSettings;
-import io.dure.runtime.states.UnreadableFileRewrite;
 import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.runtime.storage.StrayDirectories;
 import java.util.HashMap;
@@ -51,6 +50,7 @@ final class AssignedReplicas {
   private final ReplicaRemoval removal;
   private final Map<PartitionId, ReplicaHost> hosts = new HashMap<>();
   private final Set<PartitionId> awaitingDirectory = new HashSet<>(0);
+  private final Map<TopicId, LogSettings> settingsByTopic = new HashMap<>(0);
   private ClusterImage image = ClusterImage.EMPTY;
   private Optional<Incarnation> incarnation = Optional.empty();
   private long retryMs;
@@ -74,9 +74,7 @@ final class AssignedReplicas {
     this.owned = owned;
     this.failed = new FailedReplicas(context, services.metadata());
     this.services = services;
-    this.openQueue =
-        new ReplicaOpenQueue(
-            context.loop(), context.settings().openBatchSize(), this::openIfWanted);
+    this.openQueue = new ReplicaOpenQueue(context.settings().openBatchSize(), this::open);
     this.removal =
         new ReplicaRemoval(
             context.disk(),
@@ -88,9 +86,8 @@ final class AssignedReplicas {
             context.loop());
   }
 
-  /** Returns the replica, opening it immediately if it is queued. */
+  /** Returns the replica if it is open. */
   Optional<ReplicaHost> host(PartitionId partition) {
-    openQueue.openFirst(partition);
     return Optional.ofNullable(hosts.get(partition));
   }
 
@@ -137,6 +134,7 @@ final class AssignedReplicas {
     incarnation = Optional.of(registered);
     ClusterImage older = incarnation.equals(before) ? image : ClusterImage.EMPTY;
     image = newer;
+    settingsByTopic.clear();
     if (before.isEmpty()) {
       deleteUnassignedDirectories(newer);
     } else if (Identity.same(older, ClusterImage.EMPTY)) {
@@ -146,7 +144,7 @@ final class AssignedReplicas {
     if (Identity.same(older, ClusterImage.EMPTY)) {
       dropDeletedPartitions(newer);
     }
-    openQueue.begin();
+
     ClusterDelta delta = newer.changedSince(older);
     delta.removedTopics().forEach(topic -> topic.partitions().forEach(this::dropIfPresent));
     // The effective settings of a topic also depend on the broker settings.
@@ -252,137 +250,122 @@ final class AssignedReplicas {
       dropIfPresent(partition);
       return;
     }
-    hostOf(topic, partition, settings)
-        .ifPresent(host -> {
-          new ReplicaInbox(host).onSettings(settings);
-          new ReplicaInbox(host).onImage(partition, image.backup().remoteOf(partition.id()));
-          if (topic.isDeleted()) {
-            host.clients().commitWatchers().wakeAll();
-          }
-        });
+    ReplicaHost host = hosts.get(partition.id());
+    if (host == null) {
+      enqueue(topic, partition.id());
+      return;
+    }
+    new ReplicaInbox(host).onSettings(settings);
+    new ReplicaInbox(host).onImage(partition, image.backup().remoteOf(partition.id()));
+    if (topic.isDeleted()) {
+      host.clients().commitWatchers().wakeAll();
+    }
   }
 
   // ---- opening ----
 
-  private void openIfWanted(PartitionId partition, LogSettings settings) {
-    newerTopicOf(partition)
-        .ifPresent(topic ->
-            image.partition(partition).ifPresent(now -> onPartition(topic, now, settings)));
-  }
-
-  /**
-   * Reopens replicas that failed because of too many open files or were closed for recovery. Stops
-   * at the first replica that still cannot be opened.
-   */
-  void onTick(long nowMs) {
-    if (nowMs < retryMs) {
+  /** Does nothing if the replica's disk has failed, or waits if a deleted one has its directory. */
+  private void enqueue(TopicImage topic, PartitionId partition) {
+    if (failed.contains(partition) || openQueue.contains(partition)) {
       return;
     }
-    for (int i = 0; i < context.settings().openBatchSize(); i++) {
-      Optional<Partitions.Failure> next = failed.nextToRetry();
-      if (next.isEmpty()) {
-        return;
-      }
-      PartitionId partition = next.get().partition();
-      context.directories().release(next.get().directory(), partition);
-      newerTopicOf(partition).ifPresent(topic -> openIfWanted(partition, settingsOf(topic)));
-      if (failed.contains(partition)) {
-        retryMs = nowMs + RETRY_MS;
-        return;
-      }
-    }
-  }
-
-  private Optional<TopicImage> newerTopicOf(PartitionId partition) {
-    return closed ? Optional.empty() : image.topic(partition.topic());
-  }
-
-  /**
-   * Returns the replica, opening it if necessary. Empty if its disk has failed, if its directory is
-   * still locked by a deleted replica, or if other replicas must be opened first.
-   */
-  private Optional<ReplicaHost> hostOf(
-      TopicImage topic, PartitionImage partition, LogSettings settings) {
-    Optional<ReplicaHost> existing = Optional.ofNullable(hosts.get(partition.id()));
-    if (existing.isPresent() || failed.contains(partition.id())) {
-      return existing;
-    }
-    String directory = PartitionDirectories.name(topic.storageName(), partition.id().index());
-    if (!openQueue.admitOrEnqueue(partition.id(), directory, settings)) {
-      return existing;
-    }
-    if (!claim(directory, partition.id())) {
-      return existing;
-    }
-    long startMs = context.clock().nowMs();
-    Optional<ReplicaHost> opened = opened(directory, topic, partition, settings);
-    openQueue.onOpened(context.clock().nowMs() - startMs);
-    opened.ifPresent(host -> {
-      hosts.put(partition.id(), host);
-      producerMemory.onOpened(host.log().evictableProducers());
-      host.begin();
-    });
-    return opened;
-  }
-
-  private boolean claim(String directory, PartitionId partition) {
+    String directory = PartitionDirectories.name(topic.storageName(), partition.index());
     Runnable retry =
         () -> {
           awaitingDirectory.remove(partition);
-          newerTopicOf(partition).ifPresent(this::onTopic);
+          applyImageTo(partition);
         };
-    boolean claimed = context.directories().claim(directory, partition, context.loop(), retry);
-    if (!claimed) {
+    if (context.directories().claim(directory, partition, context.loop(), retry)) {
+      openQueue.add(partition, directory);
+    } else {
       awaitingDirectory.add(partition);
     }
-    return claimed;
+  }
+
+  private void applyImageTo(PartitionId partition) {
+    if (!closed) {
+      image
+          .partition(partition)
+          .ifPresent(now -> onPartition(topicOf(partition), now, settingsOf(partition)));
+    }
+  }
+
+  private TopicImage topicOf(PartitionId partition) {
+    return image.topic(partition.topic()).orElseThrow();
+  }
+
+  /** Remembers the result, because the partitions of a topic are opened one after another. */
+  private LogSettings settingsOf(PartitionId partition) {
+    return settingsByTopic.computeIfAbsent(partition.topic(), _ -> settingsOf(topicOf(partition)));
   }
 
   /**
-   * Opens a replica. Returns empty if the disk failed or the process has too many open files; in
-   * the latter case opening is retried later. A full disk stops the node.
+   * Reopens a replica that failed because of too many open files or was closed for recovery. Each
+   * success continues with the next one.
    */
-  private Optional<ReplicaHost> opened(
-      String directory, TopicImage topic, PartitionImage partition, LogSettings settings) {
-    try {
-      return Optional.of(
-          UnreadableFileRewrite.opening(
-              context.disk(), () -> open(directory, topic, partition, settings)));
-    } catch (DiskException e) {
-      if (e.isFull()) {
-        throw context.failed(partition.id(), e);
-      }
-      if (e.isOutOfFiles()) {
-        failed.addTemporarily(partition.id(), directory, String.valueOf(e.getMessage()));
-        return Optional.empty();
-      }
-      failed.add(partition.id(), directory, String.valueOf(e.getMessage()));
-      return Optional.empty();
+  void onTick(long nowMs) {
+    if (nowMs >= retryMs && openQueue.size() == 0) {
+      failed
+          .nextToRetry()
+          .ifPresent(next -> {
+            context.directories().release(next.directory(), next.partition());
+            applyImageTo(next.partition());
+          });
     }
   }
 
-  private ReplicaHost open(
-      String directory, TopicImage topic, PartitionImage partition, LogSettings settings) {
-    long leastEnd = context.states().minEnd(partition.id());
-    PartitionDirectories.clearForTopic(
-            context.disk(), directory, topic.id(), leastEnd > 0, context.clock().plausibleWallMs())
-        .map(old -> new PartitionId(old, partition.id().index()))
-        .ifPresent(old -> context.states().forget(old, context.loop(), () -> {}));
-    OpenedLog log =
-        context
-            .logOpener()
-            .open(
-                partition.id(), directory, settings, context.states().of(partition.id()), leastEnd);
+  private void open(ReplicaOpenQueue.Opening opening) {
+    var task =
+        new LogOpening(
+            context, opening.partition(), opening.directory(), settingsOf(opening.partition()));
+    context.recoveries().submit(task, context.loop(), () -> onOpened(opening, task));
+  }
 
-    return new ReplicaHost(partition, topic, incarnation.orElseThrow(), log, services, owner);
+  private void onOpened(ReplicaOpenQueue.Opening opening, LogOpening task) {
+    if (opening.isCanceled() || closed) {
+      task.log().ifPresent(it -> it.log().closeWithoutFlush());
+    } else {
+      task.log().ifPresent(this::begin);
+      task.failure().ifPresent(why -> onOpenFailed(opening, why));
+    }
+    if (opening.isCanceled()) {
+      removal.delete(opening.directory(), opening.partition());
+    }
+    openQueue.onEnded(opening);
+    if (!closed) {
+      onTick(context.clock().nowMs());
+    }
+  }
+
+  private void begin(OpenedLog log) {
+    PartitionImage partition = image.partition(log.id()).orElseThrow();
+    var host =
+        new ReplicaHost(
+            partition, topicOf(log.id()), incarnation.orElseThrow(), log, services, owner);
+    hosts.put(log.id(), host);
+    producerMemory.onOpened(host.log().evictableProducers());
+    host.begin();
+    applyImageTo(log.id());
+  }
+
+  /** A full disk stops the node. Too many open files only postpone the replica. */
+  private void onOpenFailed(ReplicaOpenQueue.Opening opening, DiskException why) {
+    if (why.isFull()) {
+      throw context.failed(opening.partition(), why);
+    }
+    String reason = String.valueOf(why.getMessage());
+    if (why.isOutOfFiles()) {
+      failed.addTemporarily(opening.partition(), opening.directory(), reason);
+      retryMs = context.clock().nowMs() + RETRY_MS;
+    } else {
+      failed.add(opening.partition(), opening.directory(), reason);
+    }
   }
 
   // ---- removal ----
 
   private void dropIfPresent(PartitionImage partition) {
-    openQueue
-        .cancel(partition.id())
-        .ifPresent(directory -> removal.deleteUnopened(directory, partition.id()));
+    cancelOpening(partition.id());
     ReplicaHost host = hosts.remove(partition.id());
     if (failed.contains(partition.id())) {
       failed
@@ -400,13 +383,21 @@ final class AssignedReplicas {
         drop(host);
       }
     }
-    openQueue
-        .cancelAll(id -> newer.partition(id).isEmpty())
-        .forEach((id, directory) -> removal.deleteUnopened(directory, id));
+    openQueue.partitions().stream()
+        .filter(id -> newer.partition(id).isEmpty())
+        .forEach(this::cancelOpening);
     failed
         .removeIf(id -> newer.partition(id).isEmpty())
         .forEach(
             failure -> context.directories().release(failure.directory(), failure.partition()));
+  }
+
+  /** A log that another thread is opening is deleted afterward. */
+  private void cancelOpening(PartitionId partition) {
+    openQueue
+        .cancel(partition)
+        .filter(it -> !it.isStarted())
+        .ifPresent(it -> removal.delete(it.directory(), partition));
   }
 
   private void drop(ReplicaHost host) {
@@ -430,7 +421,7 @@ final class AssignedReplicas {
     boolean unverified =
         hosts.values().stream()
             .anyMatch(host -> host.assurance().isUnverified(host.id(), services.metadata()));
-    if (incarnation.isEmpty() || !openQueue.isEmpty() || failed.count() > 0 || unverified) {
+    if (incarnation.isEmpty() || openQueue.size() > 0 || failed.count() > 0 || unverified) {
       context.states().onLogsLeftUnopened();
     }
     var open = List.copyOf(hosts.values());
@@ -443,6 +434,6 @@ final class AssignedReplicas {
           }
         };
     open.forEach(host -> host.close(countDown));
-    countDown.run();
+    openQueue.close(countDown);
   }
 }

@@ -46,9 +46,10 @@ final class FenceHandler {
       } else if (assigned.failed().contains(each.partition())) {
         reject(request, each);
       } else {
-        assigned
-            .openQueue()
-            .whenOpen(each.partition(), () -> onFence(from, controllerEpoch, List.of(each)));
+        Runnable later = () -> onFence(from, controllerEpoch, List.of(each));
+        if (assigned.openQueue().tryKeepLatest(each.partition(), FenceRequest.class, later)) {
+          assigned.openQueue().hurry(each.partition());
+        }
       }
     }
   }

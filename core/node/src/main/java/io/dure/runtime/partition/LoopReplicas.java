@@ -7,6 +7,8 @@ import io.dure.base.PartitionId;
 import io.dure.config.StorageKeys;
 import io.dure.log.format.TxnMarker;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.PartitionImage;
+import io.dure.replication.ReplicaMessage;
 import io.dure.replication.ReplicaSettings;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.MetadataView;
@@ -51,6 +53,9 @@ public final class LoopReplicas {
   private final LoadReporter loads;
   private final ProducerMemory producerMemory;
   private final ProducerAdmission producerAdmission;
+
+  /** The replicas that have not been in sync since the start. Once 0, it stays 0. */
+  private volatile int unsynced = 1;
 
   private boolean closed;
 
@@ -151,12 +156,14 @@ public final class LoopReplicas {
 
   // ---- the replicas ----
 
-  /**
-   * Returns the replica of a partition, opening it immediately if it is queued. Empty if there is
-   * no local replica.
-   */
+  /** Returns the replica of a partition if it is open. */
   public Optional<ReplicaHost> host(PartitionId partition) {
     return assigned.host(partition);
+  }
+
+  /** Runs a request now, or when the opening of the partition's replica has ended. */
+  void whenOpen(PartitionId partition, Runnable request) {
+    assigned.openQueue().whenOpen(partition, request);
   }
 
   /** Returns all open replicas. */
@@ -191,10 +198,14 @@ public final class LoopReplicas {
   }
 
   public void onReplication(NodeId from, PeerMessage.Replication message) {
-    assigned.openQueue().tryOpenEarly(message.partition());
     ReplicaHost host = assigned.open().get(message.partition());
     if (host != null) {
       new ReplicaInbox(host).onMessage(from, message.message());
+    } else if (!(message.message() instanceof ReplicaMessage.Append)) {
+      // The sender would repeat it only after a timeout.
+      assigned
+          .openQueue()
+          .tryKeepLatest(message.partition(), from, () -> onReplication(from, message));
     }
   }
 
@@ -236,7 +247,29 @@ public final class LoopReplicas {
     unsequenced.onTick(nowMs);
     loads.onTick(nowMs);
     producerMemory.onTick(nowMs);
+    countUnsynced();
     context.loop().schedule(ReplicaServices.TICK_MS, this::tick);
+  }
+
+  private void countUnsynced() {
+    if (unsynced > 0 && assigned.incarnation().isPresent()) {
+      int opening = assigned.openQueue().size();
+      unsynced = opening > 0 ? opening : (int) hosts().stream().filter(this::isCatchingUp).count();
+    }
+  }
+
+  /** Returns whether the replica cannot replace another one yet, although its leader can help. */
+  private boolean isCatchingUp(ReplicaHost host) {
+    NodeId self = context.settings().self();
+    PartitionImage partition = host.partition().image();
+    return partition.replicas().contains(self)
+        && partition.leader().filter(it -> !it.equals(self) && image().isLive(it)).isPresent()
+        && !(host.hasJoined() && partition.inSync().contains(self));
+  }
+
+  /** Returns the number of replicas that have yet to catch up after the start. Thread-safe. */
+  public int unsynced() {
+    return unsynced;
   }
 
   /** Closes all replicas without deleting their files, then runs {@code then}. */

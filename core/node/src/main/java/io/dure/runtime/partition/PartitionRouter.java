@@ -128,13 +128,14 @@ public final class PartitionRouter implements Partitions {
 
   /**
    * Runs {@code found} with the local replica, or {@code absent} if there is no such replica, on
-   * the owning loop.
+   * the owning loop. Waits for a replica that is being opened.
    */
   private void onReplica(
       PartitionId partition, BiConsumer<LoopReplicas, ReplicaHost> found, Runnable absent) {
     LoopReplicas loop = ownerOf(partition);
-    loop.loop()
-        .run(() -> loop.host(partition).ifPresentOrElse(host -> found.accept(loop, host), absent));
+    Runnable request =
+        () -> loop.host(partition).ifPresentOrElse(host -> found.accept(loop, host), absent);
+    loop.loop().run(() -> loop.whenOpen(partition, request));
   }
 
   /**
@@ -411,7 +412,6 @@ public final class PartitionRouter implements Partitions {
 
   private void readNow(
       PartitionId partition, ReadRequest request, Executor caller, Consumer<ReadOutcome> done) {
-
     onServedReplica(
         partition,
         (_, host) ->

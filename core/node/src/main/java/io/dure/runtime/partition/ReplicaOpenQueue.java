@@ -1,163 +1,171 @@
 package io.dure.runtime.partition;
 
 import io.dure.base.PartitionId;
-import io.dure.log.settings.LogSettings;
-import io.dure.runtime.loop.Loop;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.function.BiConsumer;
-import java.util.function.Predicate;
+import java.util.SequencedSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
- * The replicas that one event loop has yet to open. Opening a replica takes a fraction of a
- * millisecond, but a new topic or a restarted node may have thousands, so the loop opens them in
- * small batches between other work. A replica that is needed earlier is opened immediately.
- * Accessed only from that loop.
+ * The replicas that one event loop has yet to open, and the tasks that wait for them. Other threads
+ * open a few logs at a time, so no turn of the loop grows with their number or size. Replicas for
+ * which a request waits go first. Accessed only from that loop.
  */
 final class ReplicaOpenQueue {
-  private static final long PAUSE_MS = 1;
+  /** One replica, from its assignment until its waiting tasks have run. */
+  static final class Opening {
+    private final PartitionId partition;
+    private final String directory;
+    private final SequencedMap<Object, Runnable> tasks = new LinkedHashMap<>(0);
+    private boolean isStarted;
+    private boolean isEnded;
+    private boolean isCanceled;
 
-  /** The number of empty replicas that can be opened in a millisecond. */
-  private static final int REPLICAS_PER_MS = 2;
+    private Opening(PartitionId partition, String directory) {
+      this.partition = partition;
+      this.directory = directory;
+    }
 
-  /**
-   * A queued replica.
-   *
-   * @param then runs once the replica is open
-   */
-  private record QueuedReplica(String directory, LogSettings settings, Runnable then) {}
+    PartitionId partition() {
+      return partition;
+    }
 
-  private final Loop loop;
-  private final int batchSize;
-  private final BiConsumer<PartitionId, LogSettings> open;
-  private final SequencedMap<PartitionId, QueuedReplica> waiting = new LinkedHashMap<>();
-  private int left;
-  private int spare;
-  private boolean scheduled;
+    String directory() {
+      return directory;
+    }
 
-  /**
-   * Creates the queue.
-   *
-   * @param batchSize the number of replicas opened before the loop does other work
-   * @param open opens the replica if it is still assigned to this node
-   */
-  ReplicaOpenQueue(Loop loop, int batchSize, BiConsumer<PartitionId, LogSettings> open) {
-    this.loop = loop;
-    this.batchSize = batchSize;
-    this.open = open;
-  }
+    /** Returns whether another thread has begun to open the log. */
+    boolean isStarted() {
+      return isStarted;
+    }
 
-  /**
-   * Starts a new batch. Must be called before a newer image, which may assign more replicas, is
-   * applied.
-   */
-  void begin() {
-    if (waiting.isEmpty()) {
-      left = batchSize;
-      spare = batchSize;
+    /** Returns whether the replica was removed from this node while it was being opened. */
+    boolean isCanceled() {
+      return isCanceled;
     }
   }
 
+  private final int maxRunning;
+  private final Consumer<Opening> start;
+  private final Map<PartitionId, Opening> openings = new HashMap<>();
+  private final SequencedSet<Opening> wanted = new LinkedHashSet<>();
+  private final SequencedSet<Opening> others = new LinkedHashSet<>();
+  private int running;
+  private Optional<Runnable> afterClose = Optional.empty();
+
   /**
-   * Returns true if the caller should open the replica now. Otherwise queues the replica, and
-   * {@code open} is called in a later turn.
+   * @param start begins to open a replica, and calls {@link #onEnded} in a later task
    */
-  boolean admitOrEnqueue(PartitionId partition, String directory, LogSettings settings) {
-    QueuedReplica queued = waiting.get(partition);
-    if (queued == null && left > 0) {
-      left--;
-      return true;
+  ReplicaOpenQueue(int maxRunning, Consumer<Opening> start) {
+    this.maxRunning = maxRunning;
+    this.start = start;
+  }
+
+  /** Adds a replica that holds the lock on its directory. */
+  void add(PartitionId partition, String directory) {
+    var opening = new Opening(partition, directory);
+    openings.put(partition, opening);
+    others.add(opening);
+    startNext();
+  }
+
+  /** Runs a request now, or after the earlier ones when the replica's opening has ended. */
+  void whenOpen(PartitionId partition, Runnable request) {
+    Opening opening = openings.get(partition);
+    if (opening == null) {
+      request.run();
+      return;
     }
-    waiting.put(
-        partition,
-        new QueuedReplica(directory, settings, queued == null ? () -> {} : queued.then()));
-    schedule();
-    return false;
+    opening.tasks.put(new Object(), request);
+    hurry(partition);
   }
 
   /**
-   * Shortens the batch after a slow replica, such as one with many segments or unverified records.
+   * Keeps a message that its sender repeats until the replica is open, in place of the one with the
+   * same key. Returns false if the replica is not being opened.
    */
-  void onOpened(long elapsedMs) {
-    left = (int) Math.max(0, left - REPLICAS_PER_MS * elapsedMs);
-    spare = (int) Math.max(0, spare - REPLICAS_PER_MS * elapsedMs);
+  boolean tryKeepLatest(PartitionId partition, Object key, Runnable deliver) {
+    Opening opening = openings.get(partition);
+    if (opening == null || opening.isEnded) {
+      return false;
+    }
+    opening.tasks.putLast(key, deliver);
+    return true;
   }
 
-  /** Opens the replica immediately if it is queued. */
-  void openFirst(PartitionId partition) {
-    QueuedReplica queued = waiting.remove(partition);
-    if (queued != null) {
-      left++;
-      open(partition, queued);
+  /** Opens a replica before those for which nothing waits. */
+  void hurry(PartitionId partition) {
+    Opening opening = openings.get(partition);
+    if (others.remove(opening)) {
+      wanted.add(opening);
     }
   }
 
-  /**
-   * Opens a queued replica early because a message for it has arrived, which the sender would
-   * otherwise have to retry. At most one extra batch is opened this way per regular batch.
-   */
-  void tryOpenEarly(PartitionId partition) {
-    if (spare > 0 && waiting.containsKey(partition)) {
-      spare--;
-      openFirst(partition);
+  /** Must be called when a replica is open or has failed, also after it was canceled. */
+  void onEnded(Opening opening) {
+    running--;
+    runTasks(opening);
+    startNext();
+    if (running == 0) {
+      afterClose.ifPresent(Runnable::run);
     }
   }
 
-  /**
-   * Runs {@code then} once the replica is open, if it is queued. Replaces any earlier {@code then}.
-   */
-  void whenOpen(PartitionId partition, Runnable then) {
-    waiting.computeIfPresent(
-        partition, (_, queued) -> new QueuedReplica(queued.directory(), queued.settings(), then));
+  /** The entry remains meanwhile, so that a request that a response causes cannot overtake. */
+  private void runTasks(Opening opening) {
+    opening.isEnded = true;
+    while (!opening.tasks.isEmpty()) {
+      opening.tasks.pollFirstEntry().getValue().run();
+    }
+    openings.remove(opening.partition, opening);
   }
 
-  /** Removes a replica that is no longer assigned. Returns its directory if it was queued. */
-  Optional<String> cancel(PartitionId partition) {
-    return Optional.ofNullable(waiting.remove(partition)).map(QueuedReplica::directory);
+  private void startNext() {
+    while (running < maxRunning && !(wanted.isEmpty() && others.isEmpty())) {
+      Opening next = wanted.isEmpty() ? others.removeFirst() : wanted.removeFirst();
+      next.isStarted = true;
+      running++;
+      start.accept(next);
+    }
   }
 
-  /** Removes all {@code unwanted} replicas from the queue and returns their directories. */
-  Map<PartitionId, String> cancelAll(Predicate<PartitionId> unwanted) {
-    Map<PartitionId, String> directories = new LinkedHashMap<>();
-    waiting.forEach((partition, queued) -> {
-      if (unwanted.test(partition)) {
-        directories.put(partition, queued.directory());
-      }
+  /** Removes a replica that is no longer assigned. Its tasks run now, and find no replica. */
+  Optional<Opening> cancel(PartitionId partition) {
+    Optional<Opening> found = Optional.ofNullable(openings.get(partition));
+    found.ifPresent(opening -> {
+      opening.isCanceled = true;
+      wanted.remove(opening);
+      others.remove(opening);
+      runTasks(opening);
     });
-    waiting.keySet().removeAll(directories.keySet());
-    return directories;
+    return found;
+  }
+
+  /** Starts no further replica, and runs {@code then} when no other thread is opening one. */
+  void close(Runnable then) {
+    List<Opening> unstarted = Stream.concat(wanted.stream(), others.stream()).toList();
+    unstarted.forEach(it -> cancel(it.partition));
+    afterClose = Optional.of(then);
+    if (running == 0) {
+      then.run();
+    }
+  }
+
+  List<PartitionId> partitions() {
+    return List.copyOf(openings.keySet());
   }
 
   boolean contains(PartitionId partition) {
-    return waiting.containsKey(partition);
+    return openings.containsKey(partition);
   }
 
-  boolean isEmpty() {
-    return waiting.isEmpty();
-  }
-
-  private void schedule() {
-    if (!scheduled && !waiting.isEmpty()) {
-      scheduled = true;
-      loop.schedule(PAUSE_MS, this::next);
-    }
-  }
-
-  private void next() {
-    scheduled = false;
-    left = batchSize;
-    spare = batchSize;
-    while (left > 0 && !waiting.isEmpty()) {
-      Map.Entry<PartitionId, QueuedReplica> first = waiting.pollFirstEntry();
-      open(first.getKey(), first.getValue());
-    }
-    schedule();
-  }
-
-  private void open(PartitionId partition, QueuedReplica queued) {
-    open.accept(partition, queued.settings());
-    queued.then().run();
+  int size() {
+    return openings.size();
   }
 }

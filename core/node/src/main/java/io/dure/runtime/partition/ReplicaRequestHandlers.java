@@ -28,7 +28,7 @@ public record ReplicaRequestHandlers(
     handlers.register(
         PeerRequest.ForwardBatches.class,
         (request, respond) ->
-            onOwner.accept(
+            whenOpen(
                 request.partition(),
                 it -> it.unsequenced().onForwarded(request, r -> respond.accept(Optional.of(r)))));
     handlers.register(
@@ -60,6 +60,10 @@ public record ReplicaRequestHandlers(
         ReplicaRequestHandlers::prepareCopy);
   }
 
+  private void whenOpen(PartitionId partition, Consumer<LoopReplicas> request) {
+    onOwner.accept(partition, loop -> loop.whenOpen(partition, () -> request.accept(loop)));
+  }
+
   private static Optional<PeerRequest.PrepareCopy.Response> prepareCopy(
       PeerRequest.PrepareCopy request, LoopReplicas loop) {
     boolean ready =
@@ -76,7 +80,7 @@ public record ReplicaRequestHandlers(
     handlers.register(
         type,
         (request, respond) ->
-            onOwner.accept(
+            whenOpen(
                 partition.apply(request),
                 replicas -> respond.accept(handler.apply(request, replicas))));
   }

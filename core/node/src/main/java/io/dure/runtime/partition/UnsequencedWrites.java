@@ -120,7 +120,12 @@ final class UnsequencedWrites {
 
   /** A client may learn the result of an election before the local replica does. */
   private void afterElection(PartitionId partition, Runnable then) {
-    assigned.host(partition).ifPresentOrElse(it -> it.clients().leaderChange().submit(then), then);
+    Runnable submit =
+        () ->
+            assigned
+                .host(partition)
+                .ifPresentOrElse(it -> it.clients().leaderChange().submit(then), then);
+    assigned.openQueue().whenOpen(partition, submit);
   }
 
   /** Returns the epoch in which this node leads the partition or has handed it over, or -1. */

@@ -22,7 +22,8 @@ import java.util.UUID;
  * @param recoveryBacklogBytes the limit on the bytes past the recovery points of all logs together,
  *     which a restart after an unclean shutdown reads and rewrites
  * @param loadRoundMs the interval at which the size and write rate of a partition are measured
- * @param openBatchSize the number of replicas that a loop opens before it does other work
+ * @param openBatchSize the number of replicas that a loop has opened, or whose files it creates, at
+ *     a time
  * @param founding whether a voter with an empty data directory bootstraps the cluster. Otherwise
  *     the cluster already exists and the voter has lost its data
  * @param journal see {@link JournalSettings}

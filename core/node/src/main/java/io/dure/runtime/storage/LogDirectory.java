@@ -23,7 +23,8 @@ import java.util.Optional;
  *       whether the log was never written or has been lost.
  * </ul>
  *
- * <p>Only the log's event loop creates the directory. Flushes may run on any thread.
+ * <p>Only the thread that opens the log, and then its event loop, creates the directory. Flushes
+ * may run on any thread.
  */
 public final class LogDirectory extends ForwardingDisk {
   private enum State {

@@ -10,7 +10,8 @@ import java.util.function.LongConsumer;
 
 /**
  * The recently used index pages of all logs of an event loop. The descriptions of their closed
- * segments count against the same budget, and displace pages. Confined to that loop.
+ * segments count against the same budget, and displace pages. Thread-safe, because other threads
+ * open the logs.
  */
 public final class IndexCache {
   /** The heap that a closed segment needs while it is not read. */
@@ -36,14 +37,14 @@ public final class IndexCache {
   }
 
   /** Counts segments that were added or, if the number is negative, removed. */
-  public void addSegments(int count) {
+  public synchronized void addSegments(int count) {
     segmentBytes += (long) count * SEGMENT_BYTES;
     budget.accept((long) count * SEGMENT_BYTES);
     evict();
   }
 
   /** Returns the last page that starts at or before a value. */
-  Optional<IndexPage> floor(Pages pages, IndexField field, long wanted) {
+  synchronized Optional<IndexPage> floor(Pages pages, IndexField field, long wanted) {
     int at =
         IndexPage.lastMatch(
             0, pages.sorted.size(), i -> pages.sorted.get(i).startsBefore(field, wanted));
@@ -57,7 +58,7 @@ public final class IndexCache {
   /**
    * Adds a page in place of those that start within it, which would hide it from {@link #floor}.
    */
-  void put(Pages pages, IndexPage page) {
+  synchronized void put(Pages pages, IndexPage page) {
     List<IndexPage> sorted = pages.sorted;
     int at = IndexPage.lastMatch(0, sorted.size(), i -> sorted.get(i).first() < page.first()) + 1;
     while (at < sorted.size()
@@ -71,7 +72,7 @@ public final class IndexCache {
     evict();
   }
 
-  void clear(Pages pages) {
+  synchronized void clear(Pages pages) {
     pages.sorted.forEach(this::release);
     pages.sorted.clear();
   }

@@ -72,6 +72,7 @@ class SoleVoterCorruptionTest {
   @Test
   void directoriesOfTopicsThatARecoveryHasLostAreNeverDeleted() {
     cluster.stop(NODE);
+    disk.crash();
     snapshots().forEach(disk::lose);
     corruptThirdTopic();
 

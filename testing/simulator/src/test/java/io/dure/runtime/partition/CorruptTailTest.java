@@ -70,6 +70,7 @@ class CorruptTailTest {
             line -> assertThat(line).contains("topic t, partition 0", "offset 2 that are corrupt"));
 
     cluster.stop(damaged);
+    cluster.disk(damaged).crash();
     cluster.disk(damaged).lose(DIRECTORY);
     cluster.start(damaged);
     client.produceUntilCommitted(partition, "e");

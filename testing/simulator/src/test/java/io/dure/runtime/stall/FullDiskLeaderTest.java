@@ -80,9 +80,10 @@ class FullDiskLeaderTest extends WrittenCluster {
   @Test
   void leadersStayIfAllDisksAreFull() {
     startWithReserve(3, 2, 3);
+    cluster.voters().forEach(node -> leaveFree(node, 85));
+    cluster.runForMs(1_000); // their reports do not arrive at the same time
     List<Integer> before = epochs();
 
-    cluster.voters().forEach(node -> leaveFree(node, 85));
     cluster.runForMs(10_000);
 
     assertThat(epochs()).isEqualTo(before);

@@ -10,8 +10,9 @@ import java.util.SequencedSet;
 
 /**
  * Spreads the first writes of many replicas over several turns of their event loop. A first write
- * creates a directory and three files, and one request may cause thousands, during which the loop
- * would send no heartbeats. Each replica's writes keep their order. Accessed only from that loop.
+ * creates a directory and three files, or adds an epoch to one, and one request may cause
+ * thousands, during which the loop would send no heartbeats. Each replica's writes keep their
+ * order. Accessed only from that loop.
  *
  * <p>Replicated records go first. A broker that falls behind then starts fewer first writes as a
  * leader, instead of making other leaders time out and resend theirs.

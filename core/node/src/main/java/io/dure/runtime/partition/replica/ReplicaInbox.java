@@ -45,12 +45,13 @@ public final class ReplicaInbox {
 
   /**
    * Runs a client's write when it is its turn: after an election in progress, and after the first
-   * writes of other replicas if this one has no files yet.
+   * writes of other replicas if this one has to create files or record a new epoch.
    *
    * @param sizeBytes the memory that the write retains while queued
    */
   public void submitWrite(int sizeBytes, Runnable write) {
-    Creates creates = files.needsCreation() ? Creates.LEADER_FILES : Creates.NOTHING;
+    boolean beginsEpoch = host.log().history().lastEpoch() < host.partition().ledEpoch();
+    Creates creates = files.needsCreation() || beginsEpoch ? Creates.LEADER_FILES : Creates.NOTHING;
     host.services()
         .firstWrites()
         .submit(files, creates, sizeBytes, () -> host.clients().leaderChange().submit(write));

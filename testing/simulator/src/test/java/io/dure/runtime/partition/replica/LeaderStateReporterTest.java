@@ -54,8 +54,8 @@ class LeaderStateReporterTest {
             .filter(node -> node.node() != controller)
             .findFirst()
             .orElseThrow();
-    offline.freeze();
     var partition = new PartitionId(client.createTopic("t", 1, 3), 0);
+    offline.freeze();
 
     cluster.runUntil(
         "the follower is reported out of sync",
