@@ -41,6 +41,7 @@ import picocli.CommandLine.Parameters;
     subcommands = {
       BrokerCommand.ListAll.class,
       BalanceCommand.class,
+      CanStopCommand.class,
       BrokerCommand.Drain.class,
       BrokerCommand.Undrain.class,
       BrokerCommand.Decommission.class,
@@ -50,7 +51,7 @@ import picocli.CommandLine.Parameters;
       LogLevelCommand.class
     },
     synopsisSubcommandLabel =
-        "(list | balance | drain | undrain | decommission | remove | recover | accept-damage | log-level)")
+        "(list | balance | can-stop | drain | undrain | decommission | remove | recover | accept-damage | log-level)")
 public final class BrokerCommand {
   private BrokerCommand() {}
 
@@ -175,7 +176,7 @@ public final class BrokerCommand {
     }
   }
 
-  private static List<Integer> voters(Admin admin) throws ExecutionException, InterruptedException {
+  static List<Integer> voters(Admin admin) throws ExecutionException, InterruptedException {
     return admin.describeMetadataQuorum().quorumInfo().get().voters().stream()
         .map(QuorumInfo.ReplicaState::replicaId)
         .sorted()

@@ -55,8 +55,18 @@ public final class StatusCommand implements Callable<Integer> {
   @Option(names = "--internal", description = "Include internal topics.")
   boolean internal;
 
+  @Option(
+      names = "--wait-healthy",
+      description =
+          "First wait until all brokers are live and all replicas are in sync. Fails after"
+              + " --timeout, by default 30 minutes.")
+  boolean waitHealthy;
+
   @Override
   public Integer call() throws Exception {
+    if (waitHealthy) {
+      new HealthWait(cluster).await();
+    }
     Admin admin = cluster.connection().admin();
     try {
       // Problems with internal topics are reported even if the topics are not shown.

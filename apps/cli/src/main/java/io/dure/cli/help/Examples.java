@@ -83,6 +83,8 @@ final class Examples {
       dure queue delete shipping
 
       dure status -b broker-1:9092
+      # Between the restarts of two brokers
+      dure status --wait-healthy --timeout 10m
       dure doctor -b broker-1:9092
       # Also write and read a record
       dure doctor --probe healthcheck
@@ -92,6 +94,7 @@ final class Examples {
       dure perf --rate 5000 --record-size 200 --duration 1m
       dure broker list
       dure broker balance --dry-run
+      dure broker can-stop 2
       dure broker drain 2
       dure broker undrain 2
       dure broker decommission 3

@@ -244,6 +244,7 @@ final class InterfaceSamples {
           "topic reassign moved --partition 0 --to 2 --yes",
           "status",
           "broker list",
+          "broker can-stop 1",
           "broker log-level 1",
           "broker accept-damage",
           "upgrade status --features",

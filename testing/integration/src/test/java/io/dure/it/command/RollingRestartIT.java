@@ -1,0 +1,40 @@
+package io.dure.it.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.it.fixture.ClusterFork;
+import io.dure.it.fixture.DureProcess;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands with which a script restarts one broker after another. */
+class RollingRestartIT {
+  private static DureProcess.Result dure(ClusterFork cluster, String line) throws Exception {
+    return DureProcess.runWithDefaultTimeout(cluster.bootstrap(), "", line.split(" ", -1));
+  }
+
+  @Test
+  void nextBrokerMayStopOnlyWhenThePreviousOneIsBack(@TempDir Path directory) throws Exception {
+    try (var cluster = ClusterFork.start(3, directory)) {
+      cluster.create("three", List.of(1, 2, 3), Map.of());
+      cluster.create("one", List.of(2), Map.of());
+      assertThat(cluster.broker(1).stop()).isZero();
+
+      DureProcess.Result early = dure(cluster, "broker can-stop 2");
+      assertThat(early.status()).isEqualTo(1);
+      assertThat(early.out()).contains("lose its majority", "too few replicas in sync: three-0");
+      DureProcess.Result timedOut = dure(cluster, "status --wait-healthy --timeout 2s");
+      assertThat(timedOut.status()).isEqualTo(1);
+      assertThat(timedOut.errors()).contains("not healthy after 2 s: broker 1 offline");
+
+      cluster.broker(1).restart();
+      assertThat(dure(cluster, "status --wait-healthy").status()).isZero();
+      DureProcess.Result later = dure(cluster, "broker can-stop 2");
+      assertThat(later.status()).isZero();
+      assertThat(later.out()).contains("broker 2 can be stopped", "at any time: one-0");
+    }
+  }
+}
