@@ -260,6 +260,19 @@ final class Clients {
         / (double) (1 << 20);
   }
 
+  /** Returns the sum of the leader epochs of a topic's partitions. */
+  long leaderEpochs(String topic, int partitions) throws ExecutionException, InterruptedException {
+    Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
+    for (int i = 0; i < partitions; i++) {
+      ends.put(new TopicPartition(topic, i), OffsetSpec.latest());
+    }
+    try (Admin admin = admin()) {
+      return admin.listOffsets(ends).all().get().values().stream()
+          .mapToLong(it -> it.leaderEpoch().orElseThrow())
+          .sum();
+    }
+  }
+
   boolean isInSync(String topic) throws ExecutionException, InterruptedException {
     return partitions(topic).stream().allMatch(it -> it.isr().size() == it.replicas().size());
   }

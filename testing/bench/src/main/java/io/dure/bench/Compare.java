@@ -66,6 +66,8 @@ final class Compare implements Callable<Integer> {
               + " produces with each codec; queue, keyed and idle-queues, which measure share groups; backlog, which measures producers during a large read;"
               + " transactions and commits, which commit an offset for each record;"
               + " keys, which writes distinct keys to up to 5,000 partitions; catch-up, which restarts a broker meanwhile;"
+              + " busy-restart and rolling, which restart busy brokers; wide-backlog, which reads 800 partitions;"
+              + " flood, which saturates the disks;"
               + " streams, which moves the tasks of a streams group;"
               + " first-writes, which creates 10,000 partitions and writes to each;"
               + " loops, which compares Dure's event loops;"
@@ -311,7 +313,7 @@ final class Compare implements Callable<Integer> {
       subject.cluster().clients().deleteTopic("warm-up");
       Leftovers.sync();
     }
-    if (volume.kind.isPresent() || what.contains("keys")) {
+    if (what.contains("keys")) {
       measureFloor(subjects.getFirst());
     }
     for (Row row : wantedRows()) {

@@ -83,7 +83,7 @@ record FirstWrites(Cluster cluster, String topic, int partitions) {
   }
 
   /** Waits until the broker listens, which Apache Kafka does only after it has loaded its logs. */
-  private Wire connect(int node, long startedNs) throws Exception {
+  Wire connect(int node, long startedNs) throws Exception {
     String[] address = cluster.address(node).split(":", 2);
     while (true) {
       try {

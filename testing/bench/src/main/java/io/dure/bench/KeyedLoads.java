@@ -1,9 +1,10 @@
 package io.dure.bench;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
@@ -13,10 +14,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
 
 /**
  * Java producers with default settings, whose records have distinct keys and 1 KB. They last for
@@ -135,16 +134,55 @@ final class KeyedLoads implements AutoCloseable {
         .put("errors", errors.get());
   }
 
+  /** Restarts each broker in turn under the load, as the upgrade guide does. */
+  Figures measureRollingRestart(Cluster cluster) throws Exception {
+    measure(4);
+    latencies.reset();
+    long startedNs = System.nanoTime();
+    var load =
+        new FutureTask<>(() -> {
+          while (!isEnded) {
+            run(1);
+          }
+          return true;
+        });
+    Thread.ofPlatform().start(load);
+    int unclean = 0;
+    try {
+      for (int node = 1; node <= cluster.nodes(); node++) {
+        awaitCanStop(cluster, node);
+        unclean += cluster.process(node).stop(Duration.ofMinutes(1)).orElse(-1) == 0 ? 0 : 1;
+        cluster.start(node);
+        DureCommand.run(cluster, "status", "--wait-healthy", "--timeout", "5m");
+      }
+    } finally {
+      isEnded = true;
+      load.get();
+    }
+    return new Figures()
+        .put("longest pause ms", latencies.getMaxValue() / 1e3)
+        .latencies(latencies)
+        .put("duration s", (System.nanoTime() - startedNs) / 1e9)
+        .put("failed stops", unclean)
+        .put("errors", errors.get());
+  }
+
+  private static void awaitCanStop(Cluster cluster, int node) throws Exception {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        DureCommand.run(cluster, "broker", "can-stop", String.valueOf(node));
+        return;
+      } catch (IOException notYet) {
+        if (attempt == MAX_CATCH_UP_SECONDS) {
+          throw notYet;
+        }
+        Thread.sleep(1_000);
+      }
+    }
+  }
+
   private long leaderEpochs() throws Exception {
-    Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
-    for (int i = 0; i < shape.partitions(); i++) {
-      ends.put(new TopicPartition(shape.topic(), i), OffsetSpec.latest());
-    }
-    try (var admin = clients.admin()) {
-      return admin.listOffsets(ends).all().get().values().stream()
-          .mapToLong(it -> it.leaderEpoch().orElseThrow())
-          .sum();
-    }
+    return clients.leaderEpochs(shape.topic(), shape.partitions());
   }
 
   private void run(int seconds) throws Exception {

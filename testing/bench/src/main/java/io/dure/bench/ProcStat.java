@@ -58,6 +58,11 @@ final class ProcStat {
     return pids.stream().mapToLong(pid -> counter(read(pid, "io"), "read_bytes:")).sum();
   }
 
+  /** Returns the bytes that the processes have read or sent from files and sockets. */
+  static long readCallBytes(List<Long> pids) {
+    return pids.stream().mapToLong(pid -> counter(read(pid, "io"), "rchar:")).sum();
+  }
+
   /**
    * Returns the bytes that a process has written to files, even if it has deleted them unflushed.
    */

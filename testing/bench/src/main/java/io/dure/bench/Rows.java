@@ -166,10 +166,19 @@ record Rows(
             "rest",
             "10000 partitions at rest",
             each -> new ManyPartitions(each.cluster()).measureIdle(10_000)));
+    busy(rows);
     // Prepared requests are sent without TLS.
     rows.removeIf(row ->
         tls
-            && List.of("growth", "encoded", "compressed", "backlog", "first-writes")
+            && List.of(
+                    "growth",
+                    "encoded",
+                    "compressed",
+                    "backlog",
+                    "first-writes",
+                    "busy-restart",
+                    "wide-backlog",
+                    "flood")
                 .contains(row.what()));
     return rows;
   }
@@ -181,7 +190,61 @@ record Rows(
         failover("leader killed that is the controller", FailureType.KILLED, true),
         failover("leader frozen", FailureType.FROZEN, false),
         catchUp(new KeyedLoads.Shape(100, 1, 0, 1)),
-        catchUp(new KeyedLoads.Shape(1_000, 1, 0, 1)));
+        catchUp(new KeyedLoads.Shape(1_000, 1, 0, 1)),
+        rolling(new KeyedLoads.Shape(100, 1, 500, 1)),
+        rolling(new KeyedLoads.Shape(1_000, 1, 5_000, 1)));
+  }
+
+  private Row rolling(KeyedLoads.Shape shape) {
+    return new Row(
+        "rolling",
+        "rolling restart under " + shape.name(),
+        _ -> {},
+        each -> {
+          try (KeyedLoads loads = each.keyed(shape)) {
+            return loads.measureRollingRestart(each.cluster());
+          }
+        },
+        each -> new ManyPartitions(each.cluster()).delete(shape.topic()));
+  }
+
+  /** Each load also runs at a tenth of its size, which shows how its cost grows. */
+  private void busy(List<Row> rows) {
+    for (int count : new int[] {400, 4_000}) {
+      Function<Subject, BusyRestart> restart =
+          each -> new BusyRestart(each.cluster(), "busy-" + count, count);
+      Step delete = each -> new ManyPartitions(each.cluster()).delete("busy-" + count);
+      Load stop = each -> restart.apply(each).afterSigterm(seconds);
+      Load kill = each -> restart.apply(each).afterKill(seconds);
+      String name = " with " + count + " busy partitions";
+      rows.add(new Row("busy-restart", "SIGTERM" + name, _ -> {}, stop, _ -> {}));
+      rows.add(new Row("busy-restart", "kill -9" + name, _ -> {}, kill, _ -> {}, delete));
+    }
+    for (int count : new int[] {80, 800}) {
+      Function<Subject, WideBacklog> backlog = each -> new WideBacklog(each.cluster(), count);
+      rows.add(
+          new Row(
+              "wide-backlog",
+              "backlog of " + count + " partitions",
+              each -> backlog.apply(each).fill(),
+              each -> backlog.apply(each).measure(),
+              _ -> {},
+              each -> new ManyPartitions(each.cluster()).delete(backlog.apply(each).topic())));
+    }
+    for (int count : new int[] {3, 30}) {
+      Function<Subject, Flood> flood =
+          each -> new Flood(each.cluster(), "flood-" + turn.getAsInt(), count);
+      rows.add(
+          new Row(
+              "flood",
+              "flood of " + count + " connections",
+              _ -> {},
+              each -> flood.apply(each).measure(seconds),
+              each -> {
+                each.cluster().clients().deleteTopic(flood.apply(each).topic());
+                each.cluster().clients().deleteTopic(flood.apply(each).quietTopic());
+              }));
+    }
   }
 
   private Row catchUp(KeyedLoads.Shape shape) {

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MemoryLimitIT {
   private static final long MIB = 1 << 20;
   private static final int PARTITIONS = 4;
+  private static final int MANY_PARTITIONS = 10_000;
   private static final int RECORD_BYTES = 500_000;
   private static final int RECORDS_PER_ROUND = 2_000;
   private static final int ROUNDS = 4;
@@ -80,7 +81,34 @@ class MemoryLimitIT {
     assertThat(peaks.residentBytes()).isLessThan(request);
   }
 
+  @Test
+  void tenThousandBusyPartitionsNeedNoMemoryBeyondTheCache() throws Exception {
+    long limit = ChartMemory.bytesOf("limits");
+
+    Peaks peaks =
+        run(
+            limit,
+            Map.of("DURE_JVM_OPTS", "-Xms1g -Xmx1g"),
+            1,
+            MANY_PARTITIONS,
+            MemoryLimitIT::writeToMany);
+
+    assertThat(peaks.cacheBytes()).isEqualTo(256 * MIB);
+    assertThat(peaks.residentBytes())
+        .isLessThan(1_024 * MIB + peaks.cacheBytes() + 2 * OTHER_BYTES);
+  }
+
+  private interface Load {
+    Peaks run(BrokerFork broker, ControlGroup group) throws Exception;
+  }
+
   private Peaks run(long limit, Map<String, String> environment, int loops) throws Exception {
+    return run(limit, environment, loops, PARTITIONS, this::load);
+  }
+
+  private Peaks run(
+      long limit, Map<String, String> environment, int loops, int partitions, Load load)
+      throws Exception {
     ChartMemory chart = ChartMemory.in(environment);
     List<String> arguments = new ArrayList<>(chart.arguments());
     arguments.addAll(List.of("-c", "console=127.0.0.1:0", "-c", "num.network.threads=" + loops));
@@ -91,11 +119,11 @@ class MemoryLimitIT {
       try {
         broker.awaitReady();
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker.address()))) {
-          admin.createTopics(List.of(new NewTopic("t", PARTITIONS, (short) 1))).all().get();
+          admin.createTopics(List.of(new NewTopic("t", partitions, (short) 1))).all().get();
         }
         broker.stop();
         broker.restartWithWrapper(group.wrapper());
-        Peaks peaks = load(broker, group);
+        Peaks peaks = load.run(broker, group);
         System.out.println(chart + ", " + loops + " loops: " + peaks);
         return peaks;
       } finally {
@@ -131,6 +159,24 @@ class MemoryLimitIT {
     }
     String status = Files.readString(Path.of("/proc/" + broker.pid() + "/status"));
     return new Peaks(cacheBytes, valueOf("RssAnon:", status) << 10, groupBytes);
+  }
+
+  /** Writes 2 GB, in full batches to one partition after another. */
+  private static Peaks writeToMany(BrokerFork broker, ControlGroup group) throws Exception {
+    Map<String, Object> settings = Map.of("bootstrap.servers", broker.address());
+    byte[] value = new byte[10_000];
+    try (var producer =
+        new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+      assertThat(
+              IntStream.range(0, 20 * MANY_PARTITIONS)
+                  .mapToObj(i ->
+                      producer.send(new ProducerRecord<>("t", i % MANY_PARTITIONS, null, value)))
+                  .toList())
+          .allSatisfy(Future::get);
+    }
+    String status = Files.readString(Path.of("/proc/" + broker.pid() + "/status"));
+    long cacheBytes = valueOf("dure_tail_cache_bytes", broker.metrics());
+    return new Peaks(cacheBytes, valueOf("RssAnon:", status) << 10, group.usedBytes());
   }
 
   private static void write(Map<String, Object> settings) {
