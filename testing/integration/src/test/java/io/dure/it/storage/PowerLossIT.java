@@ -1,5 +1,6 @@
 package io.dure.it.storage;
 
+import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.it.fixture.BrokerFork;
@@ -105,7 +106,7 @@ class PowerLossIT {
     awaitProgress(loads);
   }
 
-  /** Adds a load that is heavy enough for direct writes. */
+  /** Adds a load whose appends are large enough to skip the journal at times. */
   private static void simulatePowerLossDuringDirectWrites(
       ClusterFork cluster, LoopVolume volume, String topic) throws Throwable {
     try (Admin admin = cluster.admin()) {
@@ -117,7 +118,7 @@ class PowerLossIT {
           .atMost(TIMEOUT)
           .until(() ->
               IntStream.rangeClosed(1, BROKERS)
-                  .allMatch(node -> isPreallocated(cluster.data(node), topic)));
+                  .allMatch(node -> isJournaled(cluster.data(node), topic)));
       load.awaitMore(10);
       simulatePowerLoss(cluster, volume);
       load.awaitMore(10);
@@ -126,16 +127,9 @@ class PowerLossIT {
     assertAllRead(cluster, topic, 1, load.acknowledged().size());
   }
 
-  /** Only direct writes extend a segment this far beyond its records. */
-  static boolean isPreallocated(Path data, String topic) {
-    Path segment = data.resolve(topic + "-0/00000000000000000000.log");
-    ByteBuffer last = ByteBuffer.allocate(1 << 20);
-    try (FileChannel file = FileChannel.open(segment)) {
-      file.read(last, Math.max(0, file.size() - last.capacity()));
-    } catch (IOException notCreatedYet) {
-      return false;
-    }
-    return last.flip().equals(ByteBuffer.allocate(last.capacity()));
+  /** A log writes directly while it has the mark of the journal. */
+  private static boolean isJournaled(Path data, String topic) {
+    return Files.exists(data.resolve(topic + "-0/unflushed"));
   }
 
   private static void simulatePowerLoss(ClusterFork cluster, LoopVolume volume) throws Throwable {
