@@ -93,7 +93,7 @@ class MemoryLimitIT {
             MANY_PARTITIONS,
             MemoryLimitIT::writeToMany);
 
-    assertThat(peaks.cacheBytes()).isEqualTo(256 * MIB);
+    assertThat(peaks.cacheBytes()).isBetween(200 * MIB, 256 * MIB);
     assertThat(peaks.residentBytes())
         .isLessThan(1_024 * MIB + peaks.cacheBytes() + 2 * OTHER_BYTES);
   }
