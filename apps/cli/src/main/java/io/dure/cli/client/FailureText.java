@@ -58,7 +58,7 @@ public final class FailureText {
           + " doctor to find the cause, or increase --timeout. A cluster is unavailable while a"
           + " majority of its brokers is offline, and after an unclean shutdown a bare majority"
           + " waits for up to unclean.restart.wait.ms. Writes also time out while disks are full,"
- + " or while fewer replicas are online than the topic's min.insync.replicas.";
+          + " or while fewer replicas are online than the topic's min.insync.replicas.";
     }
     if (cause instanceof NotEnoughReplicasException) {
       RequiredAccess used = access.get();

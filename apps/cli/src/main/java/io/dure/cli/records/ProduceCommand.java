@@ -346,7 +346,10 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
           " within %d ms: %s"
               .formatted(
                   deliveryMs,
-                  cluster.connection().lostMajority().orElse("the brokers did not respond in time, and may still store it")));
+                  cluster
+                      .connection()
+                      .lostMajority()
+                      .orElse("the brokers did not respond in time, and may still store it")));
       failed = true;
       resultMs = 0;
       producer.close(Duration.ZERO);

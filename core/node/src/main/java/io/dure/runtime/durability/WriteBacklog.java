@@ -50,8 +50,8 @@ public final class WriteBacklog {
   }
 
   /**
-   * Returns whether a request may start now, and counts it if so. Requests get at least half of
-   * the disk's rate, because mirrors and small requests can fill the backlog without asking.
+   * Returns whether a request may start now, and counts it if so. Requests get at least half of the
+   * disk's rate, because mirrors and small requests can fill the backlog without asking.
    */
   public synchronized boolean tryAdmit(int sizeBytes) {
     sample();

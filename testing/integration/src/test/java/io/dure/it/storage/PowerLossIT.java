@@ -1,14 +1,11 @@
 package io.dure.it.storage;
 
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.it.fixture.BrokerFork;
 import io.dure.it.fixture.ClusterFork;
 import io.dure.it.fixture.SteadyLoad;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
