@@ -22,7 +22,8 @@ import java.util.stream.IntStream;
  *       the victim that started after the copy was taken.
  *   <li>After an unclean stop, a log that bypasses the journal loses only bytes that were written
  *       in the last two seconds, as a torn write would.
- *   <li>After a reboot, the journal loses its last write, but no file.
+ *   <li>After a reboot, or a kill with records in the tail cache, the journal loses its last
+ *       write, but no file.
  *   <li>After a reboot, a log that acknowledged records from memory loses both copies of its mark.
  * </ol>
  */
@@ -80,7 +81,11 @@ final class UndetectableFaults {
 
   private static boolean isLastJournalWriteLost(
       Recording recording, Fault fault, DiskCopy damaged) {
-    if (recording.history().ending() != Ending.REBOOTED
+    History history = recording.history();
+    boolean hasOnlyJournal =
+        history.ending() == Ending.REBOOTED
+            || (history.workload() == Workload.DIRECT && history.ending() != Ending.STOPPED);
+    if (!hasOnlyJournal
         || !fault.path().startsWith(JOURNAL)
         || fault.kind() == Fault.Kind.DELETE) {
       return false;
