@@ -22,8 +22,8 @@ import java.util.stream.IntStream;
  *       the victim that started after the copy was taken.
  *   <li>After an unclean stop, a log that bypasses the journal loses only bytes that were written
  *       in the last two seconds, as a torn write would.
- *   <li>After a reboot, or a kill with records in the tail cache, the journal loses its last
- *       write, but no file.
+ *   <li>After a reboot, or a kill with records in the tail cache, the journal loses its last write,
+ *       but no file.
  *   <li>After a reboot, a log that acknowledged records from memory loses both copies of its mark.
  * </ol>
  */
@@ -85,9 +85,7 @@ final class UndetectableFaults {
     boolean hasOnlyJournal =
         history.ending() == Ending.REBOOTED
             || (history.workload() == Workload.DIRECT && history.ending() != Ending.STOPPED);
-    if (!hasOnlyJournal
-        || !fault.path().startsWith(JOURNAL)
-        || fault.kind() == Fault.Kind.DELETE) {
+    if (!hasOnlyJournal || !fault.path().startsWith(JOURNAL) || fault.kind() == Fault.Kind.DELETE) {
       return false;
     }
     List<DiskVersions.Version> versions = recording.versions().all();
