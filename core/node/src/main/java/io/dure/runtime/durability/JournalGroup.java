@@ -230,17 +230,38 @@ record JournalGroup(
       }
       int size = sectors(contentBytes) * SECTOR_BYTES;
       if (!fill(at, size)) {
-        return new Found.None();
+        return tornUnlessSizeIsCorrupt(at, number);
       }
       for (int sector = 0; sector < size; sector += SECTOR_BYTES) {
         isWhole &= sectors.getLong(sector) == number;
         sectors.putLong(sector, number);
       }
       if (sectors.getInt(CRC_AT) != crc(sectors, 0, contentBytes)) {
-        return isWhole ? new Found.Damaged() : new Found.None();
+        return isWhole ? new Found.Damaged() : tornUnlessSizeIsCorrupt(at, number);
       }
       content = cleared(content, contentBytes);
       return new Found.Intact(decode(number, copyContent(sectors, content), roundUpToBlock(size)));
+    }
+
+    /**
+     * A size that has grown makes a complete group appear to lack sectors. The checksum then
+     * matches for a size that ends in the last sector with the group's stamp.
+     */
+    private Found tornUnlessSizeIsCorrupt(long at, long number) {
+      int stamped = 0;
+      while (stamped < sectors(MAX_BYTES)
+          && fill(at + (long) stamped * SECTOR_BYTES, SECTOR_BYTES)
+          && sectors.getLong(0) == number) {
+        stamped++;
+      }
+      if (stamped > 0 && fill(at, stamped * SECTOR_BYTES)) {
+        for (int size = stamped * (SECTOR_BYTES - STAMP_BYTES); sectors(size) == stamped; size--) {
+          if (sectors.getInt(CRC_AT) == crc(sectors.putInt(SIZE_AT, size), 0, size)) {
+            return new Found.Damaged();
+          }
+        }
+      }
+      return new Found.None();
     }
 
     /** Returns false if the file ends before {@code count} bytes. */

@@ -45,6 +45,16 @@ class JournalGroupTest {
   }
 
   @Test
+  void groupWithAnyFlippedBitAfterItsFirstStampIsNeverTakenForATornWrite() {
+    for (int bit = 8 * Long.BYTES; bit < 8 * 3 * SECTOR_BYTES; bit++) {
+      byte[] file = group(NUMBER, 1);
+      file[bit / 8] ^= (byte) (1 << (bit % 8));
+
+      assertThat(read(file)).as("bit %d", bit).isNotInstanceOf(Found.None.class);
+    }
+  }
+
+  @Test
   void earlierGroupAndTornWriteOverItAreAbsent() {
     byte[] earlier = group(JournalGroup.number(2, 7), 2);
     assertThat(read(earlier)).isInstanceOf(Found.None.class);
