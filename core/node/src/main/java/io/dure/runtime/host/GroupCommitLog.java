@@ -61,6 +61,7 @@ public final class GroupCommitLog {
     this.log = opened.log();
     this.durability = new DurabilityHost(context.durability(), opened, owner);
     log.setClock(context.clock()::nowMs);
+    log.files().useCache(context.indexes());
   }
 
   public PartitionLog log() {

@@ -75,7 +75,7 @@ public record LoopContext(
         states,
         journal(),
         newDirectories,
-        (files, directory) -> new LogFiles(files, directory, reaper.forLog(), indexes));
+        (files, directory) -> LogFiles.withOwnCache(files, directory, reaper.forLog()));
   }
 
   /**

@@ -10,8 +10,7 @@ import java.util.function.LongConsumer;
 
 /**
  * The recently used index pages of all logs of an event loop. The descriptions of their closed
- * segments count against the same budget, and displace pages. Thread-safe, because other threads
- * open the logs.
+ * segments count against the same budget, and displace pages. Confined to that loop.
  */
 public final class IndexCache {
   /** The heap that a closed segment needs while it is not read. */
@@ -37,14 +36,23 @@ public final class IndexCache {
   }
 
   /** Counts segments that were added or, if the number is negative, removed. */
-  public synchronized void addSegments(int count) {
+  public void addSegments(int count) {
     segmentBytes += (long) count * SEGMENT_BYTES;
     budget.accept((long) count * SEGMENT_BYTES);
     evict();
   }
 
+  /** Takes over the contents of a cache without a budget, which must not be used afterward. */
+  void takeOver(IndexCache other) {
+    leastRecentFirst.putAll(other.leastRecentFirst);
+    pageBytes += other.pageBytes;
+    segmentBytes += other.segmentBytes;
+    budget.accept(other.pageBytes + other.segmentBytes);
+    evict();
+  }
+
   /** Returns the last page that starts at or before a value. */
-  synchronized Optional<IndexPage> floor(Pages pages, IndexField field, long wanted) {
+  Optional<IndexPage> floor(Pages pages, IndexField field, long wanted) {
     int at =
         IndexPage.lastMatch(
             0, pages.sorted.size(), i -> pages.sorted.get(i).startsBefore(field, wanted));
@@ -58,7 +66,7 @@ public final class IndexCache {
   /**
    * Adds a page in place of those that start within it, which would hide it from {@link #floor}.
    */
-  synchronized void put(Pages pages, IndexPage page) {
+  void put(Pages pages, IndexPage page) {
     List<IndexPage> sorted = pages.sorted;
     int at = IndexPage.lastMatch(0, sorted.size(), i -> sorted.get(i).first() < page.first()) + 1;
     while (at < sorted.size()
@@ -72,7 +80,7 @@ public final class IndexCache {
     evict();
   }
 
-  synchronized void clear(Pages pages) {
+  void clear(Pages pages) {
     pages.sorted.forEach(this::release);
     pages.sorted.clear();
   }

@@ -16,12 +16,12 @@ public final class LogFiles {
   public static final String STAGED = ".cleaned";
 
   private static final int NAME_DIGITS = 20;
-  private static final int STANDALONE_CACHE_BYTES = 1 << 20;
+  private static final int OWN_CACHE_BYTES = 1 << 20;
 
   private final Disk disk;
   private final String directory;
   private final FileRemover remover;
-  private final IndexCache cache;
+  private IndexCache cache;
   private final Loader loader = new Loader();
   private BooleanSupplier suspect = () -> false;
   private int rebuilds;
@@ -36,11 +36,18 @@ public final class LogFiles {
 
   /** Returns the files of a log that is used without a broker. */
   public static LogFiles standalone(Disk disk, String directory) {
-    return new LogFiles(
-        disk,
-        directory,
-        new FileRemover.Immediate(disk),
-        new IndexCache(STANDALONE_CACHE_BYTES, _ -> {}));
+    return withOwnCache(disk, directory, new FileRemover.Immediate(disk));
+  }
+
+  /** Returns files that share nothing with other logs, so that any thread can open their log. */
+  public static LogFiles withOwnCache(Disk disk, String directory, FileRemover remover) {
+    return new LogFiles(disk, directory, remover, new IndexCache(OWN_CACHE_BYTES, _ -> {}));
+  }
+
+  /** Replaces {@linkplain #withOwnCache the log's own cache} with that of its event loop. */
+  public void useCache(IndexCache shared) {
+    shared.takeOver(cache);
+    cache = shared;
   }
 
   public Disk disk() {
