@@ -28,8 +28,6 @@ final class WriteRounds {
   /** A stall counts only up to this time, so that it does not cause long pauses afterward. */
   private static final int MAX_ROUND_MS = 200;
 
-  private static final Runnable NOT_MEASURED = () -> {};
-
   private final Loop loop;
   private final LongSupplier nowMs;
   private final BooleanSupplier isHeld;
@@ -77,7 +75,7 @@ final class WriteRounds {
   /** Registers a write that begins now. Returns the action that must run when it has ended. */
   Runnable onWrite() {
     if (!isStarting) {
-      return NOT_MEASURED;
+      return () -> {};
     }
     writes++;
     return this::onWritten;
