@@ -8,6 +8,8 @@ import io.dure.base.PartitionId;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -119,7 +121,9 @@ class PeerComparedClockTest {
     var client = new SimClient(cluster);
     client.awaitServing();
     NodeId node = cluster.voters().getFirst();
-    var partition = new PartitionId(client.createTopic("t", 1, 1), 0);
+    // This node has no queues, which would report that no record has to be spared.
+    var unspared = Map.of("share.retention.bytes", Optional.of("0"));
+    var partition = new PartitionId(client.createTopic("t", 1, 1, unspared), 0);
     client.produceUntilCommitted(partition, "kept");
 
     cluster.sim(node).setClockSkewMs(DAYS_8);

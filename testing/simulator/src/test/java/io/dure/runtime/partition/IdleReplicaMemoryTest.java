@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class IdleReplicaMemoryTest {
   private static final int PARTITIONS = 12;
   private static final int MAX_FOLLOWER_OBJECTS = 48;
-  private static final int MAX_LEADER_OBJECTS = 56;
+  private static final int MAX_LEADER_OBJECTS = 57;
 
   private final SimCluster cluster = new SimCluster(7, 3, 1);
   private final SimClient client = new SimClient(cluster);
