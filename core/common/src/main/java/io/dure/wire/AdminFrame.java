@@ -23,6 +23,15 @@ public final class AdminFrame {
   /** The request size limit, small enough that a decoded request needs no memory accounting. */
   static final int MAX_REQUEST_BYTES = 64 << 10;
 
+  /** The IDs of the requests that may contain a schema, and therefore have a higher limit. */
+  public static final int READ_REGISTRY = 160;
+
+  public static final int REGISTER_SCHEMA = 161;
+  static final int MAX_SCHEMA_REQUEST_BYTES = 2 << 20;
+
+  /** The number of list elements in a request, which limits the heap of a decoded one. */
+  public static final int MAX_ELEMENTS = MAX_REQUEST_BYTES;
+
   /** The version of the frame only. Requests evolve through their IDs and tagged fields. */
   private static final short VERSION = 0;
 
@@ -66,12 +75,22 @@ public final class AdminFrame {
     }
     try {
       String clientId = in.nullableString().orElse("");
-      return in.remaining() > MAX_REQUEST_BYTES
-          ? new RequestFrame.Rejected("an admin request exceeds " + MAX_REQUEST_BYTES + " bytes")
-          : new RequestFrame.Admin(correlationId, clientId, in.slice(in.remaining()));
+      ByteBuffer body = in.slice(in.remaining());
+      int limit =
+          body.remaining() > MAX_REQUEST_BYTES && hasSchema(body)
+              ? MAX_SCHEMA_REQUEST_BYTES
+              : MAX_REQUEST_BYTES;
+      return body.remaining() > limit
+          ? new RequestFrame.Rejected("an admin request exceeds " + limit + " bytes")
+          : new RequestFrame.Admin(correlationId, clientId, body);
     } catch (MalformedData e) {
       return new RequestFrame.Rejected("malformed " + NAME + " request: " + ErrorText.of(e));
     }
+  }
+
+  private static boolean hasSchema(ByteBuffer body) {
+    int id = new FieldReader(body.duplicate()).varint();
+    return id == READ_REGISTRY || id == REGISTER_SCHEMA;
   }
 
   /** Throws {@link ResponseFrame.TooLarge} if the body exceeds {@code maxHeapBytes}. */

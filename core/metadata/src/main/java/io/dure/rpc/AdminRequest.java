@@ -16,6 +16,7 @@ import java.util.Optional;
 public sealed interface AdminRequest<R> extends TypedRequest<R>
     permits BackupAdminRequest,
         MirrorAdminRequest,
+        RegistryRequest,
         AdminRequest.NodeRequest,
         AdminRequest.DescribeLagHistory,
         AdminRequest.RunCheckup,
@@ -39,6 +40,7 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
     return switch (this) {
       case BackupAdminRequest.RestoreBackup it -> it.validateOnly();
       case BackupAdminRequest.PurgeFromBackup it -> it.validateOnly();
+      case RegistryRequest<?> it -> it instanceof RegistryRequest.ReadRegistry;
       case RedriveRecords _,
           GiveUpRecords _,
           RemedyRecord _,

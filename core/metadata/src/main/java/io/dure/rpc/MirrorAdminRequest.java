@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * The admin requests for mirrors. Their IDs are 150 to 169. Lists of topics contain patterns as in
+ * The admin requests for mirrors. Their IDs are 150 to 159. Lists of topics contain patterns as in
  * {@link MirrorOptions}, and an empty list selects all topics of the mirror.
  */
 public sealed interface MirrorAdminRequest<R> extends AdminRequest<R> {

@@ -17,7 +17,7 @@ public record AdminFrames(Operations table) {
       ByteBuffer body, RequestContext context, Consumer<AdminFrame.Response> respond) {
     AdminRequest<?> request;
     try {
-      request = Schema.of(AdminRequest.class).decode(body);
+      request = Schema.of(AdminRequest.class).decode(body, AdminFrame.MAX_ELEMENTS);
     } catch (MalformedData.UnknownType e) {
       respond.accept(
           AdminFrame.Response.error(
