@@ -1,6 +1,6 @@
 /**
- * The planning of administrative changes that the command line and the console share. It performs
- * no I/O: each caller reads the cluster in its own way, and words its own messages. A type
+ * The planning of administrative changes that the command line and the console share. It opens no
+ * connections: each caller reads the cluster in its own way, and words its own messages. A type
  * parameter {@code P} is the caller's type of a topic partition.
  */
 @NullMarked

@@ -1,5 +1,6 @@
 package io.dure.cli.client;
 
+import io.dure.admin.RegistryClient;
 import io.dure.cli.client.ConnectionProbe.Result;
 import io.dure.cli.terminal.CommandException;
 import java.util.HashMap;
@@ -80,6 +81,11 @@ public final class ClusterConnection {
    */
   public DureAdmin dureAdmin() {
     return latest.orElseGet(this::connect).dureAdmin();
+  }
+
+  /** Returns the client of the built-in schema registry, which connects on its first request. */
+  public RegistryClient registry() {
+    return new RegistryClient(request -> dureAdmin().callRegistry(request));
   }
 
   /** Returns the brokers that did not respond when the client was created. */

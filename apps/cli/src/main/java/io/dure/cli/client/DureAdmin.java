@@ -4,6 +4,8 @@ import io.dure.client.KafkaExchange;
 import io.dure.codec.Schema;
 import io.dure.config.Feature;
 import io.dure.rpc.AdminRequest;
+import io.dure.rpc.RegistryRequest;
+import io.dure.rpc.RegistryResponse;
 import io.dure.rpc.RequestCodec;
 import io.dure.wire.AdminFrame;
 import java.io.IOException;
@@ -19,6 +21,7 @@ import javax.security.sasl.SaslException;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -90,6 +93,21 @@ public final class DureAdmin {
         }
       }
       Thread.sleep(RETRY_BACKOFF_MS);
+    }
+  }
+
+  /** Like {@link #call}. A broker without a registry causes a failure that the registry has too. */
+  RegistryResponse callRegistry(RegistryRequest<RegistryResponse> request) {
+    try {
+      return call(request);
+    } catch (UnsupportedVersionException e) {
+      return new RegistryResponse.Failure(
+          RegistryResponse.Failure.STORE_FAILED,
+          "the schema registry requires Dure 0.5.0 or later on the brokers");
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : new KafkaException(e);
+    } catch (InterruptedException e) {
+      throw new InterruptException(e);
     }
   }
 
