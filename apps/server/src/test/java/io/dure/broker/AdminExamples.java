@@ -10,6 +10,7 @@ import static io.dure.security.AclOperation.ALTER_CONFIGS;
 import static io.dure.security.AclOperation.CREATE;
 import static io.dure.security.AclOperation.DELETE;
 import static io.dure.security.AclOperation.DESCRIBE;
+import static io.dure.security.AclOperation.DESCRIBE_CONFIGS;
 import static io.dure.security.AclOperation.READ;
 import static io.dure.security.AclOperation.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,9 +25,16 @@ import io.dure.console.node.LagProblems;
 import io.dure.doctor.SampleBackup;
 import io.dure.metadata.Access;
 import io.dure.metadata.ConfigResource;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirroredTopic;
+import io.dure.metadata.QuotaEntity;
 import io.dure.metadata.backup.RestoredTopic;
+import io.dure.metadata.team.Team;
+import io.dure.metadata.team.TeamChange;
+import io.dure.metadata.team.TeamMember;
+import io.dure.metadata.team.TeamRole;
+import io.dure.metadata.team.TopicRule;
 import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
 import io.dure.model.LagProblem;
@@ -55,7 +63,13 @@ import io.dure.rpc.MirrorAdminRequest.VerifyMirror;
 import io.dure.rpc.PeerRequest;
 import io.dure.rpc.QueuedRecord;
 import io.dure.rpc.ShareRequest;
+import io.dure.rpc.TeamAdminRequest.ChangeTeam;
+import io.dure.rpc.TeamAdminRequest.DescribeTeams;
+import io.dure.rpc.TeamAdminRequest.ShareTopics;
+import io.dure.security.Acl;
 import io.dure.security.AclOperation;
+import io.dure.security.PermissionType;
+import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
 import java.util.List;
 import java.util.Map;
@@ -168,6 +182,18 @@ final class AdminExamples {
             topic(DELETE),
             onCluster(CREATE)),
         of(deleted(AdminRequest.PurgeTopic::new), topic(DELETE)),
+        of(withTeam("User:bob", new DescribeTeams(Optional.empty())), describe).hiding("the-team"),
+        of(withTeam("User:ann", new DescribeTeams(Optional.empty())), topic(DESCRIBE))
+            .hiding(TOPIC),
+        of(
+                withTeam("User:bob", new DescribeTeams(Optional.empty())),
+                describe,
+                onCluster(DESCRIBE_CONFIGS))
+            .hiding("producer_byte_rate"),
+        of(withTeam("User:bob", new ChangeTeam(new TeamChange.Delete("the-team"))), alter),
+        of(withTeam("User:ann", share(READ)), topic(READ)),
+        of(withTeam("User:ann", share(WRITE)), topic(WRITE)),
+        of(withTeam("User:bob", share(READ)), alter),
         of(AdminExamples::describeQueue, group(DESCRIBE), topic(DESCRIBE)).hiding(TOPIC),
         of(AdminExamples::describeDead, group(DESCRIBE), topic(DESCRIBE)),
         of(AdminExamples::redrive, group(READ), topic(READ)),
@@ -245,6 +271,28 @@ final class AdminExamples {
             group(READ),
             group(ALTER_CONFIGS)),
         of(AdminExamples::cancelRestore, alter, onCopy(DELETE)));
+  }
+
+  private static ShareTopics share(AclOperation operation) {
+    var topic = ResourcePattern.literal(ResourceType.TOPIC, TOPIC);
+    var acl = new Acl(topic, "User:eve", Acl.ANY_HOST, operation, PermissionType.ALLOW);
+    return new ShareTopics(new TeamChange.Share("the-team", List.of(acl), false));
+  }
+
+  /** Creates a team whose topic breaks a rule, and whose owner has a quota. */
+  private static Function<AuthorizationFixture, AdminRequest<?>> withTeam(
+      String owner, AdminRequest<?> request) {
+    return fixture -> {
+      var user = QuotaEntity.of(Map.of(QuotaEntity.Kind.USER, Optional.of(owner.substring(5))));
+      fixture.cluster.write(
+          FeatureLevel.RELEASE_0_5.record(),
+          new MetadataRecord.TeamChanged(
+              new Team(
+                  "the-team", "the-", List.of(TopicRule.parse("replicas>=9")), Team.Limits.NONE)),
+          new MetadataRecord.TeamMemberChanged(new TeamMember(owner, "the-team", TeamRole.OWNER)),
+          new MetadataRecord.QuotaChanged(user, "producer_byte_rate", Optional.of(1e6)));
+      return request;
+    };
   }
 
   /** Returns a doctor that finds a stuck group. */

@@ -20,6 +20,7 @@ import io.dure.broker.admin.AdminApi;
 import io.dure.broker.admin.ClusterReports;
 import io.dure.broker.admin.DeletedTopicRequests;
 import io.dure.broker.admin.ObservationRequests;
+import io.dure.broker.admin.TeamRequests;
 import io.dure.broker.audit.AuditTrail;
 import io.dure.broker.audit.ConfigChanges;
 import io.dure.broker.audit.GroupChanges;
@@ -170,6 +171,8 @@ public record ApiHandlers(
         .addTo(table);
     new DeletedTopicRequests(cluster, settings).addTo(table);
     new ObservationRequests(cluster).addTo(table);
+    new TeamRequests(cluster, settings, broker.authorizer().isPresent(), broker.blocking())
+        .addTo(table);
     // Records
     table
         .traffic(

@@ -112,6 +112,12 @@ public final class ControllerRequestHandler {
                     request.cause()),
                 respond));
     handlers.register(
+        PeerRequest.DecideTeamChange.class,
+        (request, respond) ->
+            controller.accept(
+                new Command.ChangeTeam(request.change()),
+                decided -> respond.accept(decided.map(ControllerRequestHandler::teamDecision))));
+    handlers.register(
         BackupRequest.Change.class,
         (request, respond) -> execute(new Command.ChangeBackup(request.change()), respond));
     handlers.register(
@@ -126,6 +132,11 @@ public final class ControllerRequestHandler {
             controller.accept(
                 new Command.UpdateMirroredPartitions(request.updates()),
                 decided -> respond.accept(decided.flatMap(ControllerRequestHandler::states))));
+  }
+
+  private static PeerRequest.TeamDecision teamDecision(CommandResult decided) {
+    return new PeerRequest.TeamDecision(
+        outcome(decided), decided instanceof CommandResult.TeamDecided it && it.hasChanged());
   }
 
   private static MirrorChange.Result mirrorResult(CommandResult decided) {
@@ -155,6 +166,7 @@ public final class ControllerRequestHandler {
     CommandResult.Result result =
         decided instanceof CommandResult.DeletedTopicsChanged
                 || decided instanceof CommandResult.BackupChanged
+                || decided instanceof CommandResult.TeamDecided
             ? CommandResult.Result.DONE
             : ControllerErrors.of(decided);
     return new PeerRequest.Outcome(result.error().code(), result.message());

@@ -12,6 +12,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.runtime.Node;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.runtime.peer.BrokerRequests;
+import io.dure.runtime.team.TeamStorage;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -86,6 +87,11 @@ public record NodeCluster(
   @Override
   public Set<NodeId> peersLostWithin(long ms) {
     return node.peers().lostWithin(ms);
+  }
+
+  @Override
+  public Optional<TeamStorage.Reading> teamUsage(String team) {
+    return node.teamStorage().reading(team);
   }
 
   @Override

@@ -25,6 +25,7 @@ import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.runtime.peer.BrokerRequests;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.runtime.peer.RpcHandler;
+import io.dure.runtime.team.TeamStorage;
 import io.dure.wire.ClientSoftware;
 import io.dure.wire.ConnectionSignals;
 import io.dure.wire.Request;
@@ -306,6 +307,11 @@ public final class FakeCluster implements Cluster {
     return lostAtMs.keySet().stream()
         .filter(it -> nowMs() - lostAtMs.get(it) < ms)
         .collect(Collectors.toSet());
+  }
+
+  @Override
+  public Optional<TeamStorage.Reading> teamUsage(String team) {
+    return Optional.empty();
   }
 
   @Override

@@ -8,6 +8,10 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,6 +111,13 @@ public final class SortedTree<K, V> {
         return new Walk<>(root);
       }
     };
+  }
+
+  /** Returns the values of the keys from {@code key} (inclusive), in ascending key order. */
+  public Stream<V> valuesFrom(K key) {
+    Iterator<V> walk = new Walk<>(root, order, key);
+    return StreamSupport.stream(
+        Spliterators.spliteratorUnknownSize(walk, Spliterator.ORDERED), false);
   }
 
   /**
@@ -270,6 +281,19 @@ public final class SortedTree<K, V> {
 
     Walk(@Nullable Node<K, V> root) {
       descend(root);
+    }
+
+    /** Skips the keys below {@code from}. */
+    Walk(@Nullable Node<K, V> root, Comparator<? super K> order, K from) {
+      Node<K, V> node = root;
+      while (node != null) {
+        if (order.compare(node.key, from) < 0) {
+          node = node.right;
+        } else {
+          pending.push(node);
+          node = node.left;
+        }
+      }
     }
 
     private void descend(@Nullable Node<K, V> from) {

@@ -10,6 +10,10 @@ package io.dure.model;
 public record Traffic(long records, long appendedBytes, long fetchedBytes) {
   public static final Traffic NONE = new Traffic(0, 0, 0);
 
+  public Traffic minus(Traffic earlier) {
+    return plus(new Traffic(-earlier.records, -earlier.appendedBytes, -earlier.fetchedBytes));
+  }
+
   public Traffic plus(Traffic other) {
     return new Traffic(
         records + other.records,

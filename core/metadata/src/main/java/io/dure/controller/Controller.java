@@ -32,6 +32,7 @@ import io.dure.controller.security.AclChanges;
 import io.dure.controller.security.CredentialChanges;
 import io.dure.controller.security.JoinTokenChanges;
 import io.dure.controller.security.QuotaChanges;
+import io.dure.controller.security.TeamChanges;
 import io.dure.controller.state.Backlog;
 import io.dure.controller.state.CommandJob;
 import io.dure.controller.state.ControllerContext;
@@ -346,6 +347,7 @@ public final class Controller {
           Command.DeleteAcls _,
           Command.AlterCredentials _,
           Command.AlterQuotas _,
+          Command.ChangeTeam _,
           Command.ChangeJoinToken _,
           Command.UpdateMirroredPartitions _ ->
           Optional.empty();
@@ -377,6 +379,7 @@ public final class Controller {
       case Command.AlterCredentials c -> decided(new CredentialChanges(context).alter(c));
       case Command.AlterQuotas c -> decided(new QuotaChanges(context).alter(c));
       case Command.ChangeJoinToken c -> decided(new JoinTokenChanges(context).change(c));
+      case Command.ChangeTeam c -> decided(new TeamChanges(context).decide(c.change()));
       case Command.ChangeMirror c -> decided(new MirrorChanges(context).decide(c));
       case Command.ChangeBackup c -> new BackupChanges(context, wallMs).decide(c.change());
       case Command.UpdateMirroredPartitions c ->

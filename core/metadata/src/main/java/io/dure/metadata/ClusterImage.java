@@ -8,6 +8,8 @@ import io.dure.base.SortedTree;
 import io.dure.base.TopicId;
 import io.dure.config.Feature;
 import io.dure.metadata.backup.BackupImage;
+import io.dure.metadata.team.Team;
+import io.dure.metadata.team.TeamsImage;
 import io.dure.security.AclSet;
 import java.util.AbstractCollection;
 import java.util.ArrayList;
@@ -309,6 +311,23 @@ public final class ClusterImage {
   /** Returns the client quotas. */
   public QuotasImage quotas() {
     return security.quotas();
+  }
+
+  public TeamsImage teams() {
+    return security.teams();
+  }
+
+  /** Returns the topics of a team that are not deleted. The cost is linear in their number. */
+  public List<TopicImage> topicsOf(Team team) {
+    List<TopicImage> owned = new ArrayList<>();
+    for (String prefix : team.topicPrefixes()) {
+      topics
+          .byName()
+          .valuesFrom(prefix)
+          .takeWhile(it -> it.name().startsWith(prefix))
+          .forEach(owned::add);
+    }
+    return owned;
   }
 
   public MirrorsImage mirrors() {

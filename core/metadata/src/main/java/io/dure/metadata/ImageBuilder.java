@@ -155,6 +155,7 @@ final class ImageBuilder {
           security = security.with(security.quotas().with(r.entity(), r.key(), r.value()));
       case MetadataRecord.JoinTokenChanged r -> security = security.with(r.token());
       case MetadataRecord.JoinTokenRemoved r -> security = security.withoutJoinToken(r.id());
+      case MetadataRecord.OfTeam r -> security = security.with(security.teams().apply(r));
       case MetadataRecord.OfMirror r -> mirrors().apply(r, this::partitionCount);
       case MetadataRecord.OfBackup r -> backup = backup.apply(r);
     }

@@ -12,6 +12,8 @@ import io.dure.metadata.backup.BackupImage;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.backup.RestoreImage;
 import io.dure.metadata.backup.RestoredTopic;
+import io.dure.metadata.team.Team;
+import io.dure.metadata.team.TeamMember;
 import io.dure.security.Acl;
 import io.dure.security.ScramCredential;
 import io.dure.security.ScramMechanism;
@@ -65,6 +67,7 @@ public sealed interface MetadataRecord {
           FeatureLevel.BASE;
       case TopicConfigured r -> FeatureLevel.ofSetting(r.key(), r.value());
       case ConfigChanged r -> FeatureLevel.ofSetting(r.key(), r.value());
+      case OfTeam _ -> FeatureLevel.RELEASE_0_5;
       case RetentionPaused _ -> FeatureLevel.RELEASE_0_5;
     };
   }
@@ -289,6 +292,24 @@ public sealed interface MetadataRecord {
   /** Sets {@link TopicImage#requiresBothReplicas}. */
   @Id(72)
   record BothReplicasRequired(TopicId topic, boolean required) implements Tagged {}
+
+  /** A record that changes {@link io.dure.metadata.team.TeamsImage}. */
+  sealed interface OfTeam {}
+
+  /** The current definition of a team. */
+  @Id(74)
+  record TeamChanged(Team team) implements Tagged, OfTeam {}
+
+  /** The team is deleted. It has no members. */
+  @Id(75)
+  record TeamRemoved(String name) implements Tagged, OfTeam {}
+
+  /** The current team and role of a principal. Its ACLs have records of their own. */
+  @Id(76)
+  record TeamMemberChanged(TeamMember member) implements Tagged, OfTeam {}
+
+  @Id(77)
+  record TeamMemberRemoved(String principal) implements Tagged, OfTeam {}
 
   /** A record that changes {@link MirrorsImage}. */
   sealed interface OfMirror {}

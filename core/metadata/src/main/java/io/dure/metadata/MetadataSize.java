@@ -2,6 +2,8 @@ package io.dure.metadata;
 
 import io.dure.base.HeapSize;
 import io.dure.base.TopicId;
+import io.dure.metadata.team.Team;
+import io.dure.metadata.team.TeamMember;
 import io.dure.model.MirrorOptions;
 import io.dure.security.Acl;
 import io.dure.security.ScramCredential;
@@ -56,6 +58,12 @@ public final class MetadataSize {
     for (var quotas : image.quotas().all()) {
       bytes += quotas.values().size() * ofQuota(quotas.entity());
     }
+    for (Team team : image.teams().all()) {
+      bytes += of(team);
+    }
+    for (TeamMember member : image.teams().members()) {
+      bytes += of(member);
+    }
     int ofBackup = image.backup().restored().size() + image.backup().purged().size();
     for (MetadataRecord.RemoteRangeChanged it : image.backup().remote().values()) {
       bytes += REMOTE_RANGE_BYTES + (long) it.range().sections() * TIME_SECTION_BYTES;
@@ -75,6 +83,14 @@ public final class MetadataSize {
       bytes[0] += of(topic) + partitions * MIRRORED_PARTITION_BYTES;
     }
     return bytes[0];
+  }
+
+  private static long of(Team team) {
+    return (2L + team.rules().size()) * ENTRY_BYTES + ofText(team.text());
+  }
+
+  private static long of(TeamMember member) {
+    return ENTRY_BYTES + ofText(member.principal() + member.team());
   }
 
   private static long of(MirroredTopic topic) {
@@ -149,6 +165,9 @@ public final class MetadataSize {
         boolean existed = image.quotas().of(r.entity()).containsKey(r.key());
         yield ((r.value().isPresent() ? 1 : 0) - (existed ? 1 : 0)) * ofQuota(r.entity());
       }
+      case MetadataRecord.TeamChanged r ->
+          of(r.team()) - image.teams().team(r.team().name()).map(MetadataSize::of).orElse(0L);
+      case MetadataRecord.TeamMemberChanged r -> of(r.member());
       case MetadataRecord.MirrorChanged r ->
           of(r.mirror())
               - image.mirrors().mirror(r.mirror().name()).map(MetadataSize::of).orElse(0L);

@@ -16,6 +16,7 @@ import java.util.Optional;
 public sealed interface AdminRequest<R> extends TypedRequest<R>
     permits BackupAdminRequest,
         MirrorAdminRequest,
+        TeamAdminRequest,
         RegistryRequest,
         AdminRequest.NodeRequest,
         AdminRequest.DescribeLagHistory,
@@ -54,6 +55,8 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
           BackupAdminRequest.CancelRestore _,
           BackupAdminRequest.AcceptRestoreGaps _,
           BackupAdminRequest.AcceptDamage _,
+          TeamAdminRequest.ChangeTeam _,
+          TeamAdminRequest.ShareTopics _,
           MirrorAdminRequest.CreateMirror _,
           MirrorAdminRequest.AlterMirror _,
           MirrorAdminRequest.RecoverMirror _,

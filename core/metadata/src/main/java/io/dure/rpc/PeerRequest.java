@@ -7,16 +7,19 @@ import io.dure.codec.Id;
 import io.dure.codec.Tag;
 import io.dure.metadata.JoinTokenEvent;
 import io.dure.metadata.JoinTokenImage;
+import io.dure.metadata.team.TeamChange;
+import io.dure.metadata.team.TeamUsage;
 import io.dure.security.AclOperation;
 import io.dure.security.Author;
 import io.dure.security.ResourceType;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
- * The requests that only nodes send to each other. Their IDs are below 100. ID 9 is reserved,
- * because releases up to 0.3.0 serve another request under it.
+ * The requests that only nodes send to each other. Their IDs are below 100 or above 199. ID 9 is
+ * reserved, because releases up to 0.3.0 serve another request under it.
  */
 public sealed interface PeerRequest<R> extends TypedRequest<R> {
   /**
@@ -235,6 +238,25 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
   @Id(21)
   record PurgeTopics(List<Deletion> deletions, @Tag(1) Optional<String> cause)
       implements PeerRequest<Outcome> {}
+
+  /** Requests that the controller change a team. */
+  @Id(250)
+  record DecideTeamChange(TeamChange change) implements PeerRequest<TeamDecision> {}
+
+  record TeamDecision(Outcome outcome, boolean hasChanged) {}
+
+  /** A broker announces the usage of the partitions that it leads, by team. */
+  @Id(251)
+  record ReportTeamUsage(NodeId from, Map<String, TeamUsage> teams)
+      implements PeerRequest<ReportTeamUsage.Response> {
+    public record Response() {}
+  }
+
+  /** Requests the usage of the partitions of a team that the node leads, by topic. */
+  @Id(252)
+  record DescribeTeamTopics(String team) implements PeerRequest<DescribeTeamTopics.Response> {
+    public record Response(Map<TopicId, TeamUsage> topics) {}
+  }
 
   /** The result of a controller command. */
   record Outcome(short errorCode, Optional<String> message) {}

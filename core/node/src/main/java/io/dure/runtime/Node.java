@@ -37,6 +37,8 @@ import io.dure.runtime.peer.RequestHandlers;
 import io.dure.runtime.settings.NodeSettings;
 import io.dure.runtime.stall.Withdrawal;
 import io.dure.runtime.states.ReplicaStates;
+import io.dure.runtime.team.TeamMeter;
+import io.dure.runtime.team.TeamStorage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +84,8 @@ public final class Node {
   private final PeerGate gate;
   private final PeerEventRouter peerEvents;
   private final ImagePublisher images;
+  private final TeamStorage teamStorage = new TeamStorage();
+  private final TeamMeter teamMeter;
   private volatile boolean closed;
 
   /**
@@ -151,6 +155,10 @@ public final class Node {
             brokerLifecycle,
             controllerRpcClient,
             brokerRpcClient);
+    partitions.setTeamStorage(teamStorage);
+    this.teamMeter =
+        new TeamMeter(contexts.getFirst(), this::completeImage, partitions, requests, teamStorage);
+    teamMeter.registerWith(peerEvents.brokerHandlers());
     this.catchUp = new MetadataCatchUp(contexts.getFirst(), metadata.published(), requests);
     new ControllerCheck(contexts.getFirst(), metadata, requests)
         .registerWith(peerEvents.controllerHandlers(), peerEvents.brokerHandlers());
@@ -183,6 +191,7 @@ public final class Node {
           brokerLifecycle.start();
           repeat(REQUEST_TICK_MS, this::tickRequests);
           repeat(STRAY_CHECK_MS, this::expireStrayDirectories);
+          repeat(TeamMeter.INTERVAL_MS, teamMeter::tick);
           var reclaimer = new DeletedTopicReclaimer(contexts.getFirst(), requests);
           repeat(
               DeletedTopicReclaimer.INTERVAL_MS,
@@ -414,6 +423,14 @@ public final class Node {
   /** Returns the appointed leader of a partition in the committed image, if there is one. */
   public Optional<Partitions.Leadership> leaderForClients(PartitionId partition) {
     return completeImage().partition(partition).flatMap(Partitions.Leadership::of);
+  }
+
+  public TeamStorage teamStorage() {
+    return teamStorage;
+  }
+
+  public TeamMeter teamMeter() {
+    return teamMeter;
   }
 
   /** Collects the metrics of all partitions on this node. */

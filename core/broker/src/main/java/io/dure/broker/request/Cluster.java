@@ -8,6 +8,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.rpc.PeerRequest.Kafka;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.runtime.peer.BrokerRequests;
+import io.dure.runtime.team.TeamStorage;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Optional;
@@ -75,6 +76,9 @@ public interface Cluster {
 
   /** Returns the peers that have exited or withdrawn within this time, and have not returned. */
   Set<NodeId> peersLostWithin(long ms);
+
+  /** Returns what a team uses in the whole cluster; empty until it has been measured. */
+  Optional<TeamStorage.Reading> teamUsage(String team);
 
   /** Returns the monotonic time in milliseconds, for deadlines. */
   long nowMs();

@@ -8,6 +8,7 @@ import io.dure.metadata.JoinTokenImage;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.QuotaEntity;
 import io.dure.metadata.backup.BackupChange;
+import io.dure.metadata.team.TeamChange;
 import io.dure.security.Acl;
 import io.dure.security.AclFilter;
 import io.dure.security.Author;
@@ -281,6 +282,8 @@ public sealed interface Command {
    */
   record ChangeJoinToken(JoinTokenEvent event, JoinTokenImage token, long wallMs)
       implements Command {}
+
+  record ChangeTeam(TeamChange change) implements Command {}
 
   record ChangeMirror(MirrorChange change, boolean validateOnly) implements Command {}
 

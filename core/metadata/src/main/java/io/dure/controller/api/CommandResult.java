@@ -136,6 +136,9 @@ public sealed interface CommandResult {
   /** The ACLs, quotas or join tokens are now in the requested state. */
   record SecurityChanged() implements CommandResult {}
 
+  /** The team is now in the requested state. */
+  record TeamDecided(boolean hasChanged) implements CommandResult {}
+
   /** The deleted ACLs, grouped by the filter that matched them. */
   record AclsDeleted(List<List<Acl>> byFilter) implements CommandResult {
     public AclsDeleted {

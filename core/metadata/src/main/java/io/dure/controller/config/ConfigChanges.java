@@ -16,6 +16,7 @@ import io.dure.controller.state.CommandJob;
 import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.TopicNames;
 import io.dure.controller.state.Work;
+import io.dure.controller.topic.TeamPolicy;
 import io.dure.memory.MemoryBudget.Growth;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataRecord;
@@ -107,7 +108,12 @@ public final class ConfigChanges {
         .forEach((key, value) ->
             records.add(new MetadataRecord.TopicConfigured(topic.id(), key, value)));
     records.addAll(TieredTopics.onChange(context.image(), topic, changed.after()));
-    return append(records, context.memoryRejection(Growth.OPERATION, records), validateOnly);
+    return append(
+        records,
+        new TeamPolicy(context)
+            .rejection(topic.name(), records)
+            .or(() -> context.memoryRejection(Growth.OPERATION, records)),
+        validateOnly);
   }
 
   private CommandResult.Result append(

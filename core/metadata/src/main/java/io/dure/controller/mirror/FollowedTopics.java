@@ -8,6 +8,7 @@ import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.TopicNames;
 import io.dure.controller.topic.Assignments;
 import io.dure.controller.topic.PartitionCreations;
+import io.dure.controller.topic.TeamPolicy;
 import io.dure.controller.topic.TopicCreations;
 import io.dure.memory.MemoryBudget;
 import io.dure.metadata.MetadataRecord;
@@ -173,8 +174,9 @@ final class FollowedTopics {
         .changes()
         .forEach((key, value) ->
             records.add(new MetadataRecord.TopicConfigured(topic.id(), key, value)));
-    context
-        .memoryRejection(MemoryBudget.Growth.OPERATION, records)
+    new TeamPolicy(context)
+        .rejection(topic.name(), records)
+        .or(() -> context.memoryRejection(MemoryBudget.Growth.OPERATION, records))
         .ifPresentOrElse(rejection -> report(source, rejection), () -> context.append(records));
   }
 

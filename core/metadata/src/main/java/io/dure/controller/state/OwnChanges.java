@@ -66,6 +66,10 @@ record OwnChanges(ClusterImage before, ClusterImage after) {
           entry(
               "changed the quotas of %s: %s",
               text(r.entity()), assignment(r.key(), r.value().map(OwnChanges::plain)));
+      case MetadataRecord.TeamChanged r -> entry("created %s", r.team().text());
+      case MetadataRecord.TeamRemoved r -> entry("deleted team %s", r.name());
+      case MetadataRecord.TeamMemberChanged r -> entry("added %s", r.member().text());
+      case MetadataRecord.TeamMemberRemoved r -> entry("removed %s from its team", r.principal());
       case MetadataRecord.ConfigChanged r -> configured(r);
       case MetadataRecord.FeatureLevelSet r ->
           entry("set feature %s to level %d", r.feature(), r.level());

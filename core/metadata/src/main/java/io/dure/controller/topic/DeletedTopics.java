@@ -44,11 +44,13 @@ public final class DeletedTopics {
       return rejected(
           WireError.INVALID_TOPIC_EXCEPTION, "'" + name + "' is the name of an internal topic.");
     }
-    Optional<CommandResult.Result> rejection = TopicNames.rejection(name, context);
+    var restored = new MetadataRecord.TopicRestored(deletion.topic(), name);
+    Optional<CommandResult.Result> rejection =
+        TopicNames.rejection(name, context)
+            .or(() -> new TeamPolicy(context).rejection(name, List.of(restored)));
     if (rejection.isPresent()) {
       return new CommandResult.Rejected(rejection.get());
     }
-    var restored = new MetadataRecord.TopicRestored(deletion.topic(), name);
     context.append(
         FeatureLevel.RELEASE_0_5.isReached(context.image())
             ? List.of(retentionPause(deletion, wallMs), restored)

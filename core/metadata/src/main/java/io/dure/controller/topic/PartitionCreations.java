@@ -105,12 +105,15 @@ public final class PartitionCreations {
       case Assignments.Outcome.Rejected(CommandResult.Result result) -> result;
       case Assignments.Outcome.Placed(List<List<NodeId>> replicas) -> {
         List<MetadataRecord> records = records(topic, replicas, growth.assignments().isPresent());
-        Optional<CommandResult.Result> noMemory =
-            new DeletedTopics(context).admit(topic.name(), records, author, validateOnly);
-        if (noMemory.isEmpty() && !validateOnly) {
+        Optional<CommandResult.Result> rejection =
+            new TeamPolicy(context)
+                .rejection(topic.name(), records)
+                .or(() ->
+                    new DeletedTopics(context).admit(topic.name(), records, author, validateOnly));
+        if (rejection.isEmpty() && !validateOnly) {
           context.append(records);
         }
-        yield noMemory.orElse(CommandResult.Result.DONE);
+        yield rejection.orElse(CommandResult.Result.DONE);
       }
     };
   }

@@ -70,12 +70,15 @@ public final class Reassignments {
     PartitionImage partition = partitions.get(request.partition());
     return request
         .replicas()
-        .map(replicas -> move(partition, replicas, allowReplicationFactorChange))
+        .map(replicas -> move(request.topic(), partition, replicas, allowReplicationFactorChange))
         .orElseGet(() -> cancel(partition));
   }
 
   private CommandResult.Result move(
-      PartitionImage partition, List<NodeId> replicas, boolean allowReplicationFactorChange) {
+      String topic,
+      PartitionImage partition,
+      List<NodeId> replicas,
+      boolean allowReplicationFactorChange) {
     switch (new Assignments(context).check(List.of(replicas), 0)) {
       case Assignments.Outcome.Rejected(CommandResult.Result result) -> {
         return result;
@@ -87,6 +90,12 @@ public final class Reassignments {
       return CommandResult.Result.rejected(
           WireError.INVALID_REPLICATION_FACTOR,
           "The replication factor is changed from " + replicationFactor + " to " + replicas.size());
+    }
+    Optional<CommandResult.Result> violation =
+        new TeamPolicy(context)
+            .rejection(topic, List.of(new MetadataRecord.TargetSet(partition.id(), replicas)));
+    if (violation.isPresent()) {
+      return violation.get();
     }
     markManuallyAssigned(partition, replicas);
     setTarget(partition, replicas.equals(partition.replicas()) ? List.of() : replicas);

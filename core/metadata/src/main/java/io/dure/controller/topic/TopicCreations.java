@@ -121,6 +121,7 @@ public final class TopicCreations {
     Optional<CommandResult.Result> rejection =
         context
             .levelRejection(records)
+            .or(() -> new TeamPolicy(context).rejection(topic.name(), records))
             .or(() ->
                 TopicOwner.isInternal(topic.name())
                     ? Optional.empty()

@@ -23,6 +23,10 @@ import io.dure.metadata.backup.BackupClaim;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.backup.RestoreImage;
 import io.dure.metadata.backup.RestoredTopic;
+import io.dure.metadata.team.Team;
+import io.dure.metadata.team.TeamMember;
+import io.dure.metadata.team.TeamRole;
+import io.dure.metadata.team.TopicRule;
 import io.dure.model.BackupStatus;
 import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
@@ -162,6 +166,16 @@ class MetadataCodecTest {
           new MetadataRecord.TopicRetained(TopicId.METADATA, 1L << 41),
           new MetadataRecord.TopicRestored(TopicId.METADATA, "orders"),
           new MetadataRecord.RetentionPaused(TOPIC, new RetentionPause(7, 1L << 41)),
+          new MetadataRecord.TeamChanged(
+              new Team(
+                  "web",
+                  "web.",
+                  List.of(TopicRule.parse("replicas>=3")),
+                  new Team.Limits(
+                      Optional.of(1L << 41), Optional.of(3), Optional.of(5L), Optional.empty()))),
+          new MetadataRecord.TeamRemoved("web"),
+          new MetadataRecord.TeamMemberChanged(new TeamMember("User:ann", "web", TeamRole.OWNER)),
+          new MetadataRecord.TeamMemberRemoved("User:ann"),
           new MetadataRecord.StorageNameSet(TopicId.METADATA, "orders+01"),
           new MetadataRecord.BothReplicasRequired(TOPIC, true),
           new MetadataRecord.MirrorChanged(

@@ -47,6 +47,7 @@ import io.dure.runtime.partition.repair.DamageRepairs;
 import io.dure.runtime.partition.replica.CommitWatchers;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.runtime.partition.replica.ReplicaInbox;
+import io.dure.runtime.team.TeamStorage;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -115,6 +116,11 @@ public final class PartitionRouter implements Partitions {
   @Override
   public void setRemoteLogs(RemoteLogs logs) {
     replicasByLoop.forEach(it -> it.loop().execute(() -> it.services().setRemoteLogs(logs)));
+  }
+
+  /** Must be called before the loops start. */
+  public void setTeamStorage(TeamStorage storage) {
+    replicasByLoop.forEach(it -> it.services().setTeamStorage(storage));
   }
 
   @Override

@@ -47,6 +47,7 @@ import io.dure.rpc.Verification;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.runtime.peer.BrokerRequests;
 import io.dure.runtime.peer.RequestHandlers;
+import io.dure.runtime.team.TeamStorage;
 import io.dure.security.Authorizer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -414,6 +415,11 @@ final class MirrorFixture implements Cluster, BrokerRequests {
   @Override
   public Set<NodeId> peersLostWithin(long ms) {
     return Set.of();
+  }
+
+  @Override
+  public Optional<TeamStorage.Reading> teamUsage(String team) {
+    return Optional.empty();
   }
 
   @Override

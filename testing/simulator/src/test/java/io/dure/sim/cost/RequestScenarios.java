@@ -9,7 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.TopicId;
 import io.dure.broker.request.FakeVolume;
 import io.dure.config.Feature;
+import io.dure.metadata.team.Team;
+import io.dure.metadata.team.TeamChange;
 import io.dure.rpc.AdminRequest;
+import io.dure.rpc.TeamAdminRequest;
 import io.dure.runtime.partition.api.Partitions;
 import java.util.List;
 import java.util.Optional;
@@ -149,7 +152,15 @@ final class RequestScenarios {
         "subscriptionId",
         client.subscriptionId());
     security(requests);
+    teams(requests);
     console(site);
+  }
+
+  private static void teams(Requests requests) {
+    var team = new Team("team", TOPIC, List.of(), Team.Limits.NONE);
+    requests.send(new TeamAdminRequest.ChangeTeam(new TeamChange.Define(Optional.empty(), team)));
+    requests.send(new TeamAdminRequest.ShareTopics(new TeamChange.Share("team", List.of(), false)));
+    requests.send(new TeamAdminRequest.DescribeTeams(Optional.of("team")));
   }
 
   /** Simulated brokers have no SASL, join tokens or CAs. */

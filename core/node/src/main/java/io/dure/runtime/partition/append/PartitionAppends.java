@@ -81,12 +81,6 @@ public final class PartitionAppends {
       return;
     }
     switch (groupCommitLog.log().producers().check(batches, currentGuard(guard))) {
-      case ProducerVerdict.Accepted _ when !partition.enoughDiskSpace(sizeBytes) -> {
-        // This is the Kafka disk error that clients retry, after refreshing their metadata.
-        services.metrics().countRejection();
-        admission.onRejected(batches);
-        Loop.reply(caller, done, partition.rejected(WireError.KAFKA_STORAGE_ERROR, NO_SPACE));
-      }
       case ProducerVerdict.Accepted _ -> appendIfAdmitted(batches, deadlineMs, caller, done);
       case ProducerVerdict.Duplicate duplicate ->
           replyToDuplicate(duplicate, deadlineMs, caller, done);
@@ -99,8 +93,26 @@ public final class PartitionAppends {
     }
   }
 
+  private Optional<String> spaceRejection(int sizeBytes) {
+    long replicatedBytes = (long) sizeBytes * partition.image().replicas().size();
+    return partition.enoughDiskSpace(sizeBytes)
+        ? services
+            .teamStorage()
+            .admit(services.metadata().image(), host.id().topic(), replicatedBytes)
+        : Optional.of(NO_SPACE);
+  }
+
   private void appendIfAdmitted(
       ByteBuffer batches, long deadlineMs, Executor caller, Consumer<AppendOutcome> done) {
+    int sizeBytes = batches.remaining();
+    Optional<String> noSpace = spaceRejection(sizeBytes);
+    if (noSpace.isPresent()) {
+      // This is the Kafka disk error that clients retry, after refreshing their metadata.
+      services.metrics().countRejection();
+      admission.onRejected(batches);
+      Loop.reply(caller, done, partition.rejected(WireError.KAFKA_STORAGE_ERROR, noSpace.get()));
+      return;
+    }
     Optional<String> rejection =
         admission.rejection(host.id(), host.topicName(), groupCommitLog.log().producers(), batches);
     if (rejection.isPresent()) {
@@ -109,7 +121,6 @@ public final class PartitionAppends {
       Loop.reply(caller, done, partition.rejected(WireError.NOT_ENOUGH_REPLICAS, rejection.get()));
       return;
     }
-    int sizeBytes = batches.remaining();
     appendNow(batches, deadlineMs, caller, done)
         .ifPresent(info ->
             services

@@ -15,6 +15,7 @@ import io.dure.runtime.partition.api.RemoteLogs;
 import io.dure.runtime.peer.BrokerRequests;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.runtime.storage.LogDirectory;
+import io.dure.runtime.team.TeamStorage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,7 @@ public final class ReplicaServices {
   private final ReadFailureLog readFailures = new ReadFailureLog();
   private final TopicTraffic traffic;
   private Optional<RemoteLogs> remoteLogs = Optional.empty();
+  private TeamStorage teamStorage = new TeamStorage();
 
   /**
    * The time at which each node last acknowledged new records of any partition that this loop
@@ -102,6 +104,15 @@ public final class ReplicaServices {
 
   public RemoteLogs remoteLogs() {
     return remoteLogs.orElseThrow();
+  }
+
+  /** Sets the instance that the node's loops share. Must be called before the loop starts. */
+  public void setTeamStorage(TeamStorage shared) {
+    teamStorage = shared;
+  }
+
+  public TeamStorage teamStorage() {
+    return teamStorage;
   }
 
   public PartitionMetrics metrics() {

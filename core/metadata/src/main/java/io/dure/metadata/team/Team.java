@@ -1,0 +1,140 @@
+package io.dure.metadata.team;
+
+import io.dure.security.ResourcePattern;
+import io.dure.security.ResourceType;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A team, which owns the topics, groups and transactional IDs that start with its prefix, and the
+ * dead-letter topics of that prefix.
+ *
+ * @param rules the rules that its topics must satisfy; sorted and distinct
+ */
+public record Team(String name, String prefix, List<TopicRule> rules, Limits limits) {
+  public static final String DEAD_LETTERS = "dlq.";
+  private static final int MAX_RULES = 50;
+  private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9._-]{0,63}");
+  private static final Pattern PREFIX = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9._-]{0,99}");
+
+  /**
+   * The limits of a team. An empty one is unlimited.
+   *
+   * @param storageBytes for all replicas on the disks, including those of restorable topics
+   * @param partitions for the topics that are not deleted
+   * @param produceRate bytes per second on each broker, for all members together, like {@code
+   *     consumeRate}
+   */
+  public record Limits(
+      Optional<Long> storageBytes,
+      Optional<Integer> partitions,
+      Optional<Long> produceRate,
+      Optional<Long> consumeRate) {
+    public static final Limits NONE =
+        new Limits(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+  }
+
+  public Team {
+    rules = rules.stream().distinct().sorted(Comparator.comparing(TopicRule::text)).toList();
+  }
+
+  public static String defaultPrefix(String name) {
+    return name + ".";
+  }
+
+  public List<String> topicPrefixes() {
+    return List.of(prefix, DEAD_LETTERS + prefix);
+  }
+
+  public boolean ownsTopic(String topic) {
+    return topic.startsWith(prefix) || topic.startsWith(DEAD_LETTERS + prefix);
+  }
+
+  /** Returns whether the pattern matches only topics of this team. */
+  public boolean ownsTopics(ResourcePattern pattern) {
+    return pattern.type() == ResourceType.TOPIC && ownsTopic(pattern.name());
+  }
+
+  /** Returns the rules that a topic breaks. */
+  public List<TopicRule> brokenRules(TopicShape topic) {
+    return rules.stream().filter(it -> !it.allows(topic)).toList();
+  }
+
+  /**
+   * Returns why a topic must not be created or changed like this. A topic that is older than a rule
+   * may keep breaking it, as long as the change does not make that worse.
+   *
+   * @param before empty for a topic that is new to the team
+   */
+  public Optional<String> rejection(String topic, Optional<TopicShape> before, TopicShape after) {
+    List<String> broken =
+        brokenRules(after).stream()
+            .filter(rule -> before.map(it -> rule.worsens(it, after)).orElse(true))
+            .map(rule ->
+                "%s, but topic '%s' would have %s"
+                    .formatted(rule.text(), topic, rule.actual(after)))
+            .toList();
+    return broken.isEmpty()
+        ? Optional.empty()
+        : Optional.of("Team '%s' requires %s.".formatted(name, String.join("; and ", broken)));
+  }
+
+  /** Returns why the team cannot have {@code added} more partitions. */
+  public Optional<String> partitionRejection(int existing, int added) {
+    return limits
+        .partitions()
+        .filter(limit -> added > 0 && (long) existing + added > limit)
+        .map(limit ->
+            "Team '%s' has %d partitions, and %d more would exceed its limit of %d."
+                .formatted(name, existing, added, limit));
+  }
+
+  /** Returns why no cluster can have this team. */
+  public Optional<String> validationError() {
+    String characters =
+        " ASCII letters, digits, '.', '_' and '-', and starts with a letter or a digit.";
+    if (!NAME.matcher(name).matches()) {
+      return Optional.of("A team's name has up to 64" + characters);
+    } else if (!PREFIX.matcher(prefix).matches()) {
+      return Optional.of("A team's prefix has up to 100" + characters);
+    } else if (overlap(prefix, DEAD_LETTERS)) {
+      return Optional.of(
+          "The prefix '%s' overlaps '%s', which starts the dead-letter topics of all teams."
+              .formatted(prefix, DEAD_LETTERS));
+    } else if (rules.size() > MAX_RULES) {
+      return Optional.of("A team can have at most %d rules.".formatted(MAX_RULES));
+    } else if (Stream.of(
+            limits.storageBytes, limits.partitions, limits.produceRate, limits.consumeRate)
+        .flatMap(Optional::stream)
+        .anyMatch(it -> it.longValue() <= 0)) {
+      return Optional.of("A team's limits must be positive.");
+    }
+    return rules.stream().flatMap(it -> it.validationError().stream()).findFirst();
+  }
+
+  /** Returns whether a name could belong to both teams, or collide with one of the other's. */
+  public boolean overlaps(Team other) {
+    return overlap(prefix, other.prefix);
+  }
+
+  /** Topic names that differ only in '.' and '_' cannot both exist. */
+  private static boolean overlap(String one, String other) {
+    int length = Math.min(one.length(), other.length());
+    return one.replace('.', '_').regionMatches(0, other.replace('.', '_'), 0, length);
+  }
+
+  /** Returns the definition as the audit log shows it. */
+  public String text() {
+    List<String> parts = new ArrayList<>(List.of("prefix " + prefix));
+    limits.storageBytes.ifPresent(it -> parts.add(it + " bytes of storage"));
+    limits.partitions.ifPresent(it -> parts.add(it + " partitions"));
+    limits.produceRate.ifPresent(it -> parts.add(it + " produced bytes/s"));
+    limits.consumeRate.ifPresent(it -> parts.add(it + " consumed bytes/s"));
+    rules.forEach(it -> parts.add(it.text()));
+    return "team %s (%s)".formatted(name, String.join(", ", parts));
+  }
+}

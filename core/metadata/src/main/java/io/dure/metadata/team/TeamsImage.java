@@ -1,0 +1,148 @@
+package io.dure.metadata.team;
+
+import io.dure.base.Check;
+import io.dure.base.SortedTree;
+import io.dure.metadata.MetadataRecord;
+import io.dure.security.Acl;
+import io.dure.security.AclOperation;
+import io.dure.security.AclSet;
+import io.dure.security.PermissionType;
+import io.dure.security.ResourceType;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The teams and their members. Immutable. */
+public final class TeamsImage {
+  public static final int MAX_TEAMS = 1_000;
+  public static final TeamsImage EMPTY = new TeamsImage(empty(), empty(), empty());
+
+  private final SortedTree<String, Team> byName;
+  private final SortedTree<String, Team> byPrefix;
+  private final SortedTree<String, TeamMember> members;
+
+  private TeamsImage(
+      SortedTree<String, Team> byName,
+      SortedTree<String, Team> byPrefix,
+      SortedTree<String, TeamMember> members) {
+    this.byName = byName;
+    this.byPrefix = byPrefix;
+    this.members = members;
+  }
+
+  private static <V> SortedTree<String, V> empty() {
+    return SortedTree.empty(Comparator.<String>naturalOrder());
+  }
+
+  public boolean isEmpty() {
+    return byName.size() == 0;
+  }
+
+  /** Returns the teams, sorted by name. */
+  public Collection<Team> all() {
+    return byName.values();
+  }
+
+  public Optional<Team> team(String name) {
+    return byName.get(name);
+  }
+
+  /** Returns the team that owns a topic name. */
+  public Optional<Team> ofTopic(String topic) {
+    String name =
+        topic.startsWith(Team.DEAD_LETTERS) ? topic.substring(Team.DEAD_LETTERS.length()) : topic;
+    // No prefix starts with another, so only the closest one can match.
+    return byPrefix.floor(name).filter(it -> name.startsWith(it.prefix()));
+  }
+
+  /** Returns the team of which a principal is a member. */
+  public Optional<Team> ofPrincipal(String principal) {
+    return member(principal).flatMap(it -> team(it.team()));
+  }
+
+  public Optional<TeamMember> member(String principal) {
+    return members.get(principal);
+  }
+
+  /** Returns the members of all teams, sorted by principal. */
+  public Collection<TeamMember> members() {
+    return members.values();
+  }
+
+  /** Returns why the team cannot be added, or replace the one of its name. */
+  public Optional<String> conflict(Team team) {
+    Optional<Team> existing = team(team.name());
+    if (existing.isPresent()) {
+      return existing
+          .filter(it -> !it.prefix().equals(team.prefix()))
+          .map(it ->
+              "Team '%s' has the prefix '%s', which cannot be changed."
+                  .formatted(it.name(), it.prefix()));
+    } else if (byName.size() >= MAX_TEAMS) {
+      return Optional.of("A cluster can have at most %d teams.".formatted(MAX_TEAMS));
+    }
+    return all().stream()
+        .filter(team::overlaps)
+        .findFirst()
+        .map(it ->
+            "The prefix '%s' overlaps the prefix '%s' of team '%s'."
+                .formatted(team.prefix(), it.prefix(), it.name()));
+  }
+
+  /** Returns whether the ACL is one of those that the role of its principal expands to. */
+  public boolean isOfRole(Acl acl) {
+    return member(acl.principal()).filter(it -> aclsOf(it).contains(acl)).isPresent();
+  }
+
+  /** Returns whether the ACL shares topics of a team: it allows READ or WRITE without a role. */
+  public boolean isShare(Acl acl) {
+    return acl.resource().type() == ResourceType.TOPIC
+        && acl.permission() == PermissionType.ALLOW
+        && (acl.operation() == AclOperation.READ || acl.operation() == AclOperation.WRITE)
+        && acl.host().equals(Acl.ANY_HOST)
+        && ofTopic(acl.resource().name()).isPresent()
+        && !isOfRole(acl);
+  }
+
+  /** Returns the ACLs that {@linkplain #isShare share} topics, by team. Scans all ACLs. */
+  public Map<String, List<Acl>> shares(AclSet acls) {
+    Map<String, List<Acl>> shares = new HashMap<>();
+    acls.forEach(acl -> {
+      if (isShare(acl)) {
+        String team = ofTopic(acl.resource().name()).orElseThrow().name();
+        shares.computeIfAbsent(team, _ -> new ArrayList<>()).add(acl);
+      }
+    });
+    return shares;
+  }
+
+  List<Acl> aclsOf(TeamMember member) {
+    return member.role().acls(team(member.team()).orElseThrow(), member.principal());
+  }
+
+  public TeamsImage apply(MetadataRecord.OfTeam record) {
+    return switch (record) {
+      case MetadataRecord.TeamChanged(Team team) ->
+          new TeamsImage(
+              byName.with(team.name(), team), byPrefix.with(team.prefix(), team), members);
+      case MetadataRecord.TeamRemoved(String name) ->
+          new TeamsImage(
+              byName.without(name), byPrefix.without(team(name).orElseThrow().prefix()), members);
+      case MetadataRecord.TeamMemberChanged(TeamMember member) -> {
+        Check.that(team(member.team()).isPresent(), "team %s does not exist", member.team());
+        yield new TeamsImage(byName, byPrefix, members.with(member.principal(), member));
+      }
+      case MetadataRecord.TeamMemberRemoved(String principal) ->
+          new TeamsImage(byName, byPrefix, members.without(principal));
+    };
+  }
+
+  public void addRecords(List<MetadataRecord> records) {
+    all().forEach(it -> records.add(new MetadataRecord.TeamChanged(it)));
+    members().forEach(it -> records.add(new MetadataRecord.TeamMemberChanged(it)));
+  }
+}
