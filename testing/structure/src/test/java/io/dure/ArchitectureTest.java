@@ -270,11 +270,12 @@ class ArchitectureTest {
         "backup.admin",
         backup
             + "backup broker.operation broker.config broker.group broker.txn controller.api controller.state");
-    allowedDependencies.put("doctor", Set.of("base", "text", "model", "rpc"));
+    allowedDependencies.put("doctor", Set.of("base", "text", "model", "rpc", "metadata.team"));
     allowedDependencies.put("schema", Set.of("base", "text", "client"));
     allowedDependencies.put("http", Set.of("base", "text", "config", "security", "metadata"));
     allowedDependencies.put("search", Set.of("text", "schema"));
-    allowedDependencies.put("admin", Set.of("base", "text", "model", "security", "rpc"));
+    allowedDependencies.put(
+        "admin", Set.of("base", "text", "model", "security", "rpc", "metadata.team"));
     allowedDependencies.put("client", Set.of("base", "text", "wire", "security"));
     allowedDependencies.put("pki", Set.of("text", "client"));
     allowedDependencies.put("config", Set.of("base", "text"));
@@ -303,6 +304,7 @@ class ArchitectureTest {
             "doctor",
             "pki",
             "metadata.backup",
+            "metadata.team",
             "search",
             "schema"));
     // Not part of DATA, because event loops share its counters.
