@@ -63,7 +63,6 @@
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <avro.version>1.12.2</avro.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <wire.version>7.2.2</wire.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <jose4j.version>0.9.6</jose4j.version>
     <prometheus.version>1.10.0</prometheus.version>

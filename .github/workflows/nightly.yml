@@ -19,8 +19,8 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/tools
-      - name: Install the tools for network faults, and protoc
-        run: sudo apt-get update -qq && sudo apt-get install -qq -y iproute2 nftables protobuf-compiler
+      - name: Install the tools for network faults
+        run: sudo apt-get update -qq && sudo apt-get install -qq -y iproute2 nftables
       - name: Download Apache Kafka for MirrorRulesIT
         run: testing/bench/kafka/fetch
       - name: Enable the I/O controller for SlowDiskIT
@@ -30,7 +30,6 @@ jobs:
         env:
           DURE_FAIL_ON_SKIP: '1'
           PART: ${{ matrix.part }}/${{ strategy.job-total }}
-          PROTOC: protoc
         run: sudo --preserve-env env "PATH=$PATH" ./dev soak "$PART"
       - uses: actions/upload-artifact@v4
         if: failure()

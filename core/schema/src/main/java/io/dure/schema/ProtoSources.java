@@ -1,8 +1,9 @@
 package io.dure.schema;
 
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
-import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FileDescriptor;
+import io.dure.schema.protobuf.ProtobufFiles;
+import io.dure.schema.protobuf.ProtobufText;
 import io.dure.text.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
@@ -51,7 +52,7 @@ final class ProtoSources {
     if (open.contains(name) || open.size() == MAX_IMPORT_DEPTH) {
       throw new DecodingException(name + " imports itself, or the imports are nested too deeply");
     }
-    FileDescriptorProto.Builder parsed = parse(file).setName(name);
+    FileDescriptorProto parsed = parse(file);
     open.add(name);
     for (String imported : parsed.getDependencyList()) {
       if (files.has(imported)) {
@@ -71,8 +72,8 @@ final class ProtoSources {
     }
     open.removeLast();
     try {
-      return files.add(parsed.build());
-    } catch (DescriptorValidationException invalid) {
+      return files.addForRecords(name, parsed);
+    } catch (IllegalArgumentException invalid) {
       String reason = DecodingException.of(file + " is invalid", invalid).reason();
       throw new DecodingException(
           missing.isEmpty()
@@ -82,7 +83,7 @@ final class ProtoSources {
     }
   }
 
-  private FileDescriptorProto.Builder parse(Path file) throws DecodingException {
+  private FileDescriptorProto parse(Path file) throws DecodingException {
     if (!Files.isReadable(file) || Files.isDirectory(file)) {
       throw new DecodingException(file + " is not a readable file");
     }
@@ -96,11 +97,9 @@ final class ProtoSources {
       // Comments may be in any encoding.
       TextInput.requireDecoded(
           COMMENT.matcher(text).replaceAll(it -> it.group().replaceAll("[^\n]", "")));
-      return ProtobufText.parse(file.getFileName().toString(), text);
+      return ProtobufText.parse(file.getFileName().toString(), text).file();
     } catch (IOException | RuntimeException e) {
       throw DecodingException.of("cannot read " + file, e);
-    } catch (StackOverflowError tooDeep) {
-      throw new DecodingException(file + " is nested too deeply");
     }
   }
 }

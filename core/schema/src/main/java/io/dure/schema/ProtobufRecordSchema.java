@@ -13,6 +13,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 import io.dure.schema.SchemaId.RecordPart;
+import io.dure.schema.protobuf.ProtobufFiles;
+import io.dure.schema.protobuf.ProtobufText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -36,6 +38,19 @@ final class ProtobufRecordSchema implements RecordSchema {
 
   ProtobufRecordSchema(FileDescriptor file) {
     this.file = file;
+  }
+
+  static ProtobufRecordSchema of(SchemaSource source) {
+    var files = new ProtobufFiles();
+    source
+        .references()
+        .forEach((name, text) -> {
+          if (!files.has(name)) {
+            files.addForRecords(name, ProtobufText.read(name, text));
+          }
+        });
+    return new ProtobufRecordSchema(
+        files.addForRecords("schema", ProtobufText.read("schema", source.text())));
   }
 
   /** A message type, and the position at which the message starts. */

@@ -21,7 +21,7 @@ record SchemaSource(String format, String text, SequencedMap<String, String> ref
     try {
       return switch (format) {
         case AVRO -> new AvroRecordSchema(this);
-        case PROTOBUF -> new ProtobufRecordSchema(ProtobufFiles.link(this));
+        case PROTOBUF -> ProtobufRecordSchema.of(this);
         case JSON -> new JsonRecordSchema(this);
         default -> throw new DecodingException("the schema is not Avro, Protobuf or JSON Schema");
       };

@@ -19,7 +19,7 @@ public interface ParsedSchema {
     try {
       return switch (source.type()) {
         case AVRO -> new AvroSchema(source, options);
-        case PROTOBUF -> throw new InvalidSchemaException("Protobuf is not supported");
+        case PROTOBUF -> new ProtobufSchema(source, options);
         case JSON -> throw new InvalidSchemaException("JSON Schema is not supported");
       };
     } catch (RuntimeException invalid) {
