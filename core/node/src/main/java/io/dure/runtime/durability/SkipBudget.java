@@ -3,8 +3,8 @@ package io.dure.runtime.durability;
 /**
  * Decides from which size the waiting appends of a log skip the journal. The journal saves
  * operations and costs bytes, so the operations that the device can spare are spent on saving
- * bytes: as many flushes as it could perform one after another. Thread-safe, and shared by all
- * event loops.
+ * bytes: as many flushes as it could perform with eight in progress at a time. Thread-safe, and
+ * shared by all event loops.
  */
 public final class SkipBudget {
   /** The size that skips the journal within the budget. Less saves too few bytes for a flush. */
@@ -19,6 +19,9 @@ public final class SkipBudget {
    */
   static final int MIN_FLUSH_MS = 2;
 
+  /** Concurrent flushes share the device's latency and the commits of the file system. */
+  private static final int CONCURRENT_FLUSHES = 8;
+
   /** How far the flushes may run ahead of the budget, or behind it. */
   private static final long SLACK_MS = 100;
 
@@ -31,7 +34,8 @@ public final class SkipBudget {
 
   /** Counts a flush of a journaled log, whatever its cause. */
   synchronized void onFlushStarted(long nowMs) {
-    spentUntilMs = Math.clamp(spentUntilMs, nowMs - SLACK_MS, nowMs + SLACK_MS) + flushMs;
+    double chargeMs = Math.max(MIN_FLUSH_MS, flushMs / CONCURRENT_FLUSHES);
+    spentUntilMs = Math.clamp(spentUntilMs, nowMs - SLACK_MS, nowMs + SLACK_MS) + chargeMs;
   }
 
   synchronized void onFlushed(long tookMs) {
