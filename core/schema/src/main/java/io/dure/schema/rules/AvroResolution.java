@@ -79,7 +79,9 @@ final class AvroResolution {
   }
 
   private static boolean isNamed(Schema type) {
-    return type.hasFields() || type.getType() == Type.ENUM || type.getType() == Type.FIXED;
+    return type.getType() == Type.RECORD
+        || type.getType() == Type.ENUM
+        || type.getType() == Type.FIXED;
   }
 
   private static Incompatibility mismatch(Schema reader, Schema writer, String path) {

@@ -52,7 +52,8 @@ final class AvroSchema implements ParsedSchema {
         validateName(symbol, type);
       }
     }
-    for (Schema.Field field : type.hasFields() ? type.getFields() : List.<Schema.Field>of()) {
+    for (Schema.Field field :
+        type.getType() == Schema.Type.RECORD ? type.getFields() : List.<Schema.Field>of()) {
       validateName(field.name(), type);
       JsonNode value = Accessor.defaultValue(field);
       countSteps(field.schema(), value, limits);

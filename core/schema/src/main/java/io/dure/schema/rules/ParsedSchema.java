@@ -20,7 +20,7 @@ public interface ParsedSchema {
       return switch (source.type()) {
         case AVRO -> new AvroSchema(source, options);
         case PROTOBUF -> new ProtobufSchema(source, options);
-        case JSON -> throw new InvalidSchemaException("JSON Schema is not supported");
+        case JSON -> new JsonSchema(source, options);
       };
     } catch (RuntimeException invalid) {
       throw InvalidSchemaException.of(invalid);

@@ -79,4 +79,48 @@ class AvroSchemaTest {
       parse("['null','shop.Order']", order(field));
     }
   }
+
+  @Test
+  void messageNamesFieldVersionAndRemedyOfItsDirection() throws Exception {
+    String line =
+        "{'name':'lines','type':['null',{'type':'array','items':{'type':'record','name':'L','fields':[%s]}}]}";
+    ParsedSchema without = parse(order(line.formatted("")));
+    ParsedSchema with = parse(order(line.formatted("{'name':'tax','type':'int'}")));
+
+    Incompatibility problem = with.problemsReading(without).getFirst();
+    assertThat(problem.message(true, 3))
+        .isEqualTo(
+            "The new schema (the reader) cannot read data of version 3 (the writer) at"
+                + " 'lines[].tax': the writer lacks this field, and the reader has no default for"
+                + " it. Give the field a default, or an alias if it was renamed.");
+    assertThat(problem.message(false, 3))
+        .startsWith("Version 3 (the reader)")
+        .contains("Keep the field");
+    assertThat(without.problemsReading(with)).isEmpty();
+  }
+
+  @Test
+  void changedScaleOrUnitIsAcceptedWithWarning() throws Exception {
+    String fields =
+        "{'name':'a','type':{'type':'bytes','logicalType':'decimal','precision':%d,'scale':%d}},"
+            + "{'name':'t','type':['null',{'type':'long','logicalType':'timestamp-%s'}]}";
+    ParsedSchema before = parse(order(fields.formatted(9, 2, "millis")));
+    ParsedSchema after = parse(order(fields.formatted(9, 3, "micros")));
+
+    assertThat(after.problemsReading(before)).isEmpty();
+    assertThat(after.warningsReading(before))
+        .hasSize(2)
+        .first()
+        .asString()
+        .contains("'a'", "scale 2", "scale 3");
+    assertThat(parse(order(fields.formatted(12, 2, "millis"))).warningsReading(before)).isEmpty();
+  }
+
+  @Test
+  void otherFormatIsIncompatible() throws Exception {
+    var json = ParsedSchema.parse(new SchemaText(SchemaType.JSON, "{}"), ParseOptions.STRICT);
+
+    assertThat(json.problemsReading(parse("'int'"))).hasSize(1);
+    assertThat(parse("'int'").warningsReading(json)).isEmpty();
+  }
 }
