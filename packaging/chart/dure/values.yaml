@@ -72,6 +72,10 @@ externalAccess:
   trafficPolicy: "" # Local preserves the clients' addresses for ACLs and quotas
   annotations: {}
 
+# The built-in schema registry, on port 8081 of the release's Service.
+registry:
+  enabled: false
+
 # An Ingress for the console.
 ingress:
   enabled: false

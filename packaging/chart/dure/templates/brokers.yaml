@@ -194,6 +194,10 @@ spec:
             - name: DURE_CONSOLE_PUBLIC_URLS
               value: {{ include "dure.consoleUrl" . | quote }}
             {{- end }}
+            {{- if (.Values.registry).enabled }}
+            - name: DURE_REGISTRY
+              value: ":8081"
+            {{- end }}
             {{- with .Values.env }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -206,6 +210,10 @@ spec:
               containerPort: 9092
             - name: console
               containerPort: 9080
+            {{- if (.Values.registry).enabled }}
+            - name: registry
+              containerPort: 8081
+            {{- end }}
             {{- if $external.enabled }}
             - name: external
               containerPort: 9094

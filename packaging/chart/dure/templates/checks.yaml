@@ -11,6 +11,9 @@
 {{- if and $values.racks.enabled (hasKey $settings "broker.rack") }}
 {{- fail "racks.enabled=true sets broker.rack for each broker; remove it from settings" }}
 {{- end }}
+{{- if and (.Values.registry).enabled (hasKey $settings "registry") }}
+{{- fail "registry.enabled=true sets the registry's address; remove registry from settings" }}
+{{- end }}
 {{- if $external.enabled }}
 {{- range list "listeners" "advertised.listeners" "listener.security.protocol.map" }}
 {{- if hasKey $settings . }}

@@ -13,6 +13,10 @@ spec:
       port: 9092
     - name: console
       port: 9080
+    {{- if (.Values.registry).enabled }}
+    - name: registry
+      port: 8081
+    {{- end }}
 {{- range $ordinal := until (int .Values.replicas) }}
 ---
 # A stable address for one broker. A pod's IP address changes on every restart, and Java clients cache it for 30 s.

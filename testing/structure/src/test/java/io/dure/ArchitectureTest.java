@@ -272,7 +272,8 @@ class ArchitectureTest {
             + "backup broker.operation broker.config broker.group broker.txn controller.api controller.state");
     allowedDependencies.put("doctor", Set.of("base", "text", "model", "rpc", "metadata.team"));
     allowedDependencies.put("schema", Set.of("base", "text", "client"));
-    allowedDependencies.put("http", Set.of("base", "text", "config", "security", "metadata"));
+    allowedDependencies.put(
+        "http", Set.of("base", "text", "config", "security", "metadata", "rpc"));
     allowedDependencies.put("search", Set.of("text", "schema"));
     allowedDependencies.put(
         "admin", Set.of("base", "text", "model", "security", "rpc", "metadata.team"));

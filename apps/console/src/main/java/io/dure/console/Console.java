@@ -19,6 +19,7 @@ import io.dure.console.records.NodeRecords;
 import io.dure.console.records.RecordEditor;
 import io.dure.http.ConsoleSettings;
 import io.dure.http.HttpGateway;
+import io.dure.http.HttpListener;
 import io.dure.http.HttpLogin;
 import io.dure.http.HttpLogin.HttpPage;
 import io.dure.http.Page;
@@ -115,14 +116,16 @@ public final class Console implements AutoCloseable {
    */
   public synchronized Endpoint open(ConsoleSettings settings) throws IOException {
     var opened = HttpGateway.open(settings);
+    HttpListener listener = opened.listener();
     Optional<HttpLogin> login =
         settings
             .login()
             .map(it ->
                 new HttpLogin(
+                    "console",
                     it.accounts(),
                     Console::nowMs,
-                    opened.address().port(),
+                    listener.address().port(),
                     !settings.publicUrls().isEmpty()));
     Optional<Accounts> accounts = settings.login().map(ConsoleSettings.Login::accounts);
     var apis =
@@ -147,7 +150,7 @@ public final class Console implements AutoCloseable {
           return metrics.handle(query);
         };
     boolean hasOpenMetrics = settings.login().filter(ConsoleSettings.Login::forMetrics).isEmpty();
-    boolean isOpen = login.isEmpty() && !opened.needsCertificate();
+    boolean isOpen = login.isEmpty() && !listener.needsCertificate();
     opened.onProbe(
         "/health/",
         (exchange, query) ->
@@ -163,15 +166,15 @@ public final class Console implements AutoCloseable {
     opened.start();
     history.start();
     lag.monitor().start();
-    consoleRpcHandler.announce(ConsoleLinks.report(opened, settings));
+    consoleRpcHandler.announce(ConsoleLinks.report(listener, settings));
     gateway = Optional.of(opened);
     if (settings.tls().isPresent() && login.isEmpty()) {
       log.info(
-          opened.isEncrypted()
+          listener.isEncrypted()
               ? "the console at {} uses HTTPS with the certificates of the broker port"
               : "the console at {} does not use TLS because it listens on loopback only; any"
                   + " local user can access it",
-          opened.address());
+          listener.address());
     }
     if (isOpen && !settings.publicUrls().isEmpty()) {
       log.warn(
@@ -183,16 +186,16 @@ public final class Console implements AutoCloseable {
     if (login.isPresent()) {
       log.info(
           "the console at {}://{} requires users to log in with their cluster credentials",
-          opened.isEncrypted() ? "https" : "http",
-          opened.address());
-      if (!opened.isEncrypted() && !opened.isLoopback()) {
+          listener.isEncrypted() ? "https" : "http",
+          listener.address());
+      if (!listener.isEncrypted() && !listener.isLoopback()) {
         log.warn(
             "passwords for the console at {} are sent unencrypted; enable TLS on the broker"
                 + " port, or put an HTTPS proxy in front of the console",
-            opened.address());
+            listener.address());
       }
     }
-    return opened.address();
+    return listener.address();
   }
 
   private static long nowMs() {
@@ -210,7 +213,7 @@ public final class Console implements AutoCloseable {
 
   /** Applies the current certificates to new connections. */
   public synchronized void refreshCertificates() {
-    gateway.ifPresent(HttpGateway::refresh);
+    gateway.ifPresent(it -> it.listener().refresh());
   }
 
   @Override

@@ -441,7 +441,8 @@ public final class FakeNode
         List.of(),
         Optional.ofNullable(compaction.get(node)),
         corruptRanges.getOrDefault(node, List.of()),
-        Optional.ofNullable(keptDirectories.get(node)));
+        Optional.ofNullable(keptDirectories.get(node)),
+        Optional.empty());
   }
 
   @Override

@@ -5,8 +5,8 @@ import io.dure.runtime.loop.Loop;
 import io.dure.server.listener.ServerListeners;
 import java.security.GeneralSecurityException;
 
-/** Loads changed certificates into the listeners and the console. */
-record CertificateRefresh(ServerListeners listeners, NodeConsole console, Loop loop) {
+/** Loads changed certificates into the listeners and the HTTP ports. */
+record CertificateRefresh(ServerListeners listeners, Runnable refreshHttp, Loop loop) {
   private static final long REFRESH_CERTIFICATES_EVERY_MS = 5_000;
 
   void start() {
@@ -14,7 +14,7 @@ record CertificateRefresh(ServerListeners listeners, NodeConsole console, Loop l
   }
 
   private void refresh(Tls certificates) {
-    certificates.refresh(console::refreshCertificates);
+    certificates.refresh(refreshHttp);
     loop.schedule(REFRESH_CERTIFICATES_EVERY_MS, () -> refresh(certificates));
   }
 
@@ -23,6 +23,6 @@ record CertificateRefresh(ServerListeners listeners, NodeConsole console, Loop l
     for (Tls certificates : listeners.certificates()) {
       certificates.reloadNow();
     }
-    console.refreshCertificates();
+    refreshHttp.run();
   }
 }

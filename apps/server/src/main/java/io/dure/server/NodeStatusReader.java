@@ -32,6 +32,7 @@ record NodeStatusReader(
     Optional<Tls> tls,
     PeerLinks peers,
     Supplier<Optional<Double>> flushP99Ms,
+    Supplier<Optional<String>> registryUrl,
     Clock clock)
     implements Supplier<NodeStatus> {
   /**
@@ -96,7 +97,7 @@ record NodeStatusReader(
             .sorted(Comparator.comparing(it -> !it.isOnLeader()))
             .limit(NodeStatus.MAX_LISTED)
             .toList(),
-        Optional.of(
-            (int) dataDirectory.list("").stream().filter(StrayDirectories::isKept).count()));
+        Optional.of((int) dataDirectory.list("").stream().filter(StrayDirectories::isKept).count()),
+        registryUrl.get());
   }
 }

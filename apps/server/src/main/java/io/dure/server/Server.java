@@ -33,6 +33,7 @@ import io.dure.server.bootstrap.NodeIdentity;
 import io.dure.server.bootstrap.NodeStarter;
 import io.dure.server.bootstrap.OnlyVoterCheck;
 import io.dure.server.config.Config;
+import io.dure.server.console.ConsoleAccess;
 import io.dure.server.directory.AuditFile;
 import io.dure.server.directory.CompressionLibraries;
 import io.dure.server.directory.DataDirectory;
@@ -114,6 +115,7 @@ final class Server {
   private final PeerLinks peers;
   private final Members members;
   private final NodeConsole console;
+  private final NodeRegistry registry;
   private final ClusterEntry entry;
   private final OnlyVoterCheck onlyVoterCheck;
   private final NodeStarter starter;
@@ -147,6 +149,10 @@ final class Server {
     DivergedMarker.rejectIfPresent(disk, disk.path());
     security = ServerSecurity.open(config, disk, directoryRecord, clock);
     listeners = new ServerListeners(config, new NodeUsers(() -> node), clock);
+    registry =
+        new NodeRegistry(
+            new ConsoleAccess(config, listeners.securities(), listeners.users()),
+            () -> broker.map(BrokerAssembly::handlers));
     var process = new UUID(rng.nextLong(), rng.nextLong());
     unprotectedAddresses = listeners.unprotectedAddresses(config.authorizer().isPresent());
     identity = new NodeIdentity(config, disk, disk.path(), process, listeners.brokers());
@@ -188,7 +194,8 @@ final class Server {
     }
     starter = new NodeStarter(onlyVoterCheck, clock);
     startupLog = new StartupLog(config, disk, identity, entry, starter, peerEvents);
-    certificates = new CertificateRefresh(listeners, console, threads.first());
+    certificates =
+        new CertificateRefresh(listeners, this::refreshHttpCertificates, threads.first());
     peers.setHello(identity.hello());
   }
 
@@ -206,6 +213,7 @@ final class Server {
     listeners.start();
     threads.first().schedule(entry.memberWaitMs(), () -> post(entry::onMemberWaitExpired));
     console.open(identity.address().host()); // while the event loops open the replicas
+    registry.open(identity.address().host());
     threads.first().schedule(REPORT_EVERY_MS, this::report);
     threads.first().schedule(COMPARE_CLOCKS_EVERY_MS, this::compareClocks);
     certificates.start();
@@ -225,6 +233,7 @@ final class Server {
             List.of(
                 watchdog::close,
                 console::close,
+                registry::close,
                 () -> broker.ifPresent(BrokerAssembly::close),
                 peers::close,
                 threads::close,
@@ -241,6 +250,11 @@ final class Server {
       stopReason = Optional.of(reason);
       System.exit(1);
     }
+  }
+
+  private void refreshHttpCertificates() {
+    console.refreshCertificates();
+    registry.refreshCertificates();
   }
 
   private void post(Task task) {
@@ -396,6 +410,7 @@ final class Server {
             listeners.tls(),
             peers,
             console::flushP99Ms,
+            registry::url,
             clock);
     fresh.onImage(image -> FatalErrors.exitOnUnsupportedFeatureLevel(image, identity));
     BrokerAssembly assembly =
@@ -408,7 +423,7 @@ final class Server {
             audit,
             status,
             security.joinTokens(),
-            new ListenerStores(listeners.secured(), console::refreshCertificates),
+            new ListenerStores(listeners.secured(), this::refreshHttpCertificates),
             security.certificateAuthorities(nodes, cluster));
     console.addTo(assembly.handlers().operations());
     broker = Optional.of(assembly);
@@ -477,9 +492,13 @@ final class Server {
 
   private void announce() throws ConfigException {
     announce.accept(
-        "ready node=%d listen=%s console=%s%s"
+        "ready node=%d listen=%s console=%s%s%s"
             .formatted(
-                identity.node().value(), identity.address(), console.address(), security.status()));
+                identity.node().value(),
+                identity.address(),
+                console.address(),
+                security.status(),
+                registry.status()));
     printIntroduction();
   }
 

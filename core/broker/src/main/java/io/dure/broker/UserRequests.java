@@ -8,6 +8,7 @@ import io.dure.broker.quota.QuotaKind;
 import io.dure.broker.request.Allowance;
 import io.dure.broker.request.ForwardedRequestCodec;
 import io.dure.broker.request.RequestContext;
+import io.dure.broker.request.RequestContext.Origin;
 import io.dure.broker.security.Authorization;
 import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
@@ -36,8 +37,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the requests of console users to the handlers that serve clients, with the user's
- * permissions and quotas. Thread-safe.
+ * Passes the requests of console and registry users to the handlers that serve clients, with the
+ * user's permissions and quotas. Thread-safe.
  *
  * @param home the event loop that calls the handlers
  */
@@ -88,7 +89,7 @@ public record UserRequests(
     }
     var access = new RecordingAccess(known.get());
     RequestContext context =
-        context(decoded.version(), user, access, request.request().remaining());
+        context(Origin.CONSOLE, decoded.version(), user, access, request.request().remaining());
     var reply =
         new Dispatcher.NodeReply(
             decoded,
@@ -111,6 +112,7 @@ public record UserRequests(
    * @param user empty for a request of this broker, which has all permissions
    */
   public <R> void handle(
+      Origin origin,
       Optional<User> user,
       AdminRequest<R> request,
       Consumer<R> done,
@@ -128,7 +130,7 @@ public record UserRequests(
           var access = new RecordingAccess(known.get());
           table.handle(
               request,
-              user.map(it -> context((short) 0, it, access, 0))
+              user.map(it -> context(origin, (short) 0, it, access, 0))
                   .orElseGet(() -> RequestContext.ofNode((short) 0, home)),
               done,
               denial ->
@@ -145,17 +147,18 @@ public record UserRequests(
       try {
         handler.run();
       } catch (RuntimeException e) {
-        LOG.error("failed to handle a request of the console", e);
+        LOG.error("failed to handle a request from an HTTP port", e);
         rejected.accept(FAILED);
       }
     });
   }
 
-  private RequestContext context(short version, User user, Access access, int bytes) {
+  private RequestContext context(
+      Origin origin, short version, User user, Access access, int bytes) {
     Allowance allowance =
         quotas.of(user.principal(), CONSOLE_CLIENT_ID, bytes, ConnectionSignals.NONE);
-    return RequestContext.ofConsole(
-        version, user.principal(), user.host(), access, allowance, home);
+    return RequestContext.ofUser(
+        origin, version, user.principal(), user.host(), access, allowance, home);
   }
 
   /** Remembers the first denial, because an error code does not name the missing permission. */

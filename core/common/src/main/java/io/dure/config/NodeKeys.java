@@ -68,6 +68,11 @@ public final class NodeKeys {
   public static final Setting<Boolean> CONSOLE_METRICS_LOGIN =
       KEYS.node("console.metrics.login", BOOLEAN, "true")
           .text("Requires a login for /metrics when the console does.");
+  public static final Setting<Optional<Endpoint>> REGISTRY =
+      KEYS.node("registry", Addresses.OR_OFF, "off")
+          .text(
+              "The address of the built-in schema registry's HTTP API (--registry). Without a host,"
+                  + " it listens where the listeners do. An address that they do not cover is rejected.");
   public static final Setting<String> SCHEMA_REGISTRY_URL =
       KEYS.node("schema.registry.url", PASSWORD)
           .text(

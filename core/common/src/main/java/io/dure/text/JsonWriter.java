@@ -36,6 +36,9 @@ public final class JsonWriter {
   @Target(ElementType.RECORD_COMPONENT)
   public @interface Inline {}
 
+  /** A value that is already JSON, without line breaks or tabs between its tokens. */
+  public record Raw(String json) {}
+
   private record Component(String name, Method accessor, boolean isInline) {}
 
   /** The components of each record class; empty if the class declares {@code toString}. */
@@ -86,6 +89,7 @@ public final class JsonWriter {
   public JsonWriter value(@Nullable Object value) {
     return switch (value) {
       case null -> write(generator::writeNull);
+      case Raw(String json) -> write(() -> generator.writeRawValue(json));
       case Optional<?> optional -> value(optional.orElse(null));
       case OptionalLong number -> value(number.isPresent() ? number.getAsLong() : null);
       case Map<?, ?> map -> begin().members(map).end();
@@ -155,7 +159,7 @@ public final class JsonWriter {
 
   /** Adds a value that is already JSON, without line breaks or tabs between its tokens. */
   public JsonWriter raw(String name, String json) {
-    return name(name).write(() -> generator.writeRawValue(json));
+    return name(name).value(new Raw(json));
   }
 
   public JsonWriter object(String name, Consumer<JsonWriter> fill) {

@@ -1,15 +1,9 @@
 package io.dure.http;
 
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import com.sun.net.httpserver.HttpsServer;
-import io.dure.base.Endpoint;
 import io.dure.config.PublicUrl;
 import io.dure.http.HttpLogin.HttpPage;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,17 +22,6 @@ import org.slf4j.LoggerFactory;
 public final class HttpGateway implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HttpGateway.class);
 
-  private static final int CONNECTIONS = 512;
-
-  /**
-   * Beyond this limit a connection is closed after its response, so that idle connections cannot
-   * occupy all slots.
-   */
-  private static final int IDLE_CONNECTIONS = 128;
-
-  /** Includes the request line, which is about 50 KB for a page of 1,000 partitions. */
-  private static final int MAX_HEADER_BYTES = 128 << 10;
-
   private static final int MAX_CONCURRENT_REQUESTS = 16;
 
   /**
@@ -52,9 +35,8 @@ public final class HttpGateway implements AutoCloseable {
 
   private static final int MAX_BODY_BYTES = 1 << 20;
 
-  private final HttpServer server;
+  private final HttpListener listener;
   private final ConsoleSettings settings;
-  private final boolean loopback;
   private final OriginCheck origins;
   private final RequestThreads threads = new RequestThreads();
   private final RequestClass pages = new RequestClass(new Semaphore(MAX_CONCURRENT_REQUESTS), true);
@@ -81,77 +63,29 @@ public final class HttpGateway implements AutoCloseable {
    */
   private record RequestClass(Semaphore permits, boolean readsBody) {}
 
-  private HttpGateway(HttpServer server, ConsoleSettings settings, boolean loopback) {
-    this.server = server;
+  private HttpGateway(HttpListener listener, ConsoleSettings settings) {
+    this.listener = listener;
     this.settings = settings;
-    this.loopback = loopback;
     this.origins =
         new OriginCheck(settings.address().host(), settings.hosts(), settings.publicUrls());
   }
 
   /** Binds the port, or one of the following ports if the settings allow it. */
   public static HttpGateway open(ConsoleSettings settings) throws IOException {
-    // The JDK's HTTP server reads these limits once, when its classes are loaded.
-    System.setProperty("jdk.httpserver.maxConnections", String.valueOf(CONNECTIONS));
-    System.setProperty("sun.net.httpserver.maxReqTime", "10");
-    System.setProperty("sun.net.httpserver.maxRspTime", "60");
-    System.setProperty("sun.net.httpserver.maxReqHeaders", "64");
-    System.setProperty("sun.net.httpserver.idleInterval", "30");
-    System.setProperty("sun.net.httpserver.clockTick", "1000");
-    System.setProperty("sun.net.httpserver.maxIdleConnections", String.valueOf(IDLE_CONNECTIONS));
-    System.setProperty("sun.net.httpserver.maxReqHeaderSize", String.valueOf(MAX_HEADER_BYTES));
-    System.setProperty("sun.net.httpserver.nodelay", "true");
-    Endpoint wanted = settings.address();
-    InetAddress address = InetAddress.getByName(wanted.host());
-    boolean isEncrypted =
-        settings.tls().stream()
-            .anyMatch(it ->
-                !address.isLoopbackAddress()
-                    || it.clientCertificate() == ConsoleSettings.ClientCertificate.REQUIRED);
-    HttpServer server = isEncrypted ? HttpsServer.create() : HttpServer.create();
-    for (int i = 0; ; i++) {
-      try {
-        server.bind(new InetSocketAddress(address, wanted.port() + i), CONNECTIONS);
-        break;
-      } catch (BindException e) {
-        if (i >= settings.fallbackPorts()) {
-          throw e;
-        }
-      }
-    }
-    var gateway = new HttpGateway(server, settings, address.isLoopbackAddress());
-    gateway.refresh();
-    return gateway;
+    return new HttpGateway(
+        HttpListener.bind(settings.address(), settings.fallbackPorts(), settings.tls()), settings);
   }
 
-  /** Applies the current certificates to new connections. */
-  public void refresh() {
-    if (server instanceof HttpsServer secure && settings.tls().isPresent()) {
-      secure.setHttpsConfigurator(new HttpsPolicy(settings.tls().get()));
-    }
-  }
-
-  public boolean isEncrypted() {
-    return server instanceof HttpsServer;
-  }
-
-  public boolean isLoopback() {
-    return loopback;
-  }
-
-  public boolean isWildcard() {
-    return server.getAddress().getAddress().isAnyLocalAddress();
-  }
-
-  public Endpoint address() {
-    return new Endpoint(settings.address().host(), server.getAddress().getPort());
+  public HttpListener listener() {
+    return listener;
   }
 
   public boolean mayWrite() {
     return switch (settings.write()) {
       case ALWAYS -> true;
       case NEVER -> false;
-      case LOCAL -> loopback || (settings.login().isPresent() && isEncrypted());
+      case LOCAL ->
+          listener.isLoopback() || (settings.login().isPresent() && listener.isEncrypted());
     };
   }
 
@@ -178,7 +112,7 @@ public final class HttpGateway implements AutoCloseable {
    * Accept-Language}, which a page cannot remove.
    */
   public Optional<Response> rebindingRejection(HttpExchange exchange) {
-    return loopback || exchange.getRequestHeaders().containsKey("Accept-Language")
+    return listener.isLoopback() || exchange.getRequestHeaders().containsKey("Accept-Language")
         ? origins.hostRejection(exchange.getRequestHeaders())
         : Optional.empty();
   }
@@ -188,17 +122,14 @@ public final class HttpGateway implements AutoCloseable {
     routes.add(new Route(path, page, probes, _ -> Optional.empty()));
   }
 
-  /** Returns whether all pages except the health probes require a client certificate. */
-  public boolean needsCertificate() {
-    return isEncrypted()
-        && settings.tls().filter(it -> it.clientCertificate().isRequiredWithTls()).isPresent();
-  }
-
   private Optional<Response> certificateRejection(HttpExchange exchange) {
-    return settings
-        .tls()
-        .filter(_ -> isEncrypted())
-        .flatMap(tls -> HttpsPolicy.rejection(tls, exchange));
+    return listener.lacksCertificate(exchange)
+        ? Optional.of(
+            Response.rejected(
+                403,
+                "this console requires a client certificate that the broker trusts"
+                    + " (ssl.client.auth=required); only /health is served without one"))
+        : Optional.empty();
   }
 
   private Optional<Response> browserRejection(HttpExchange exchange, boolean mayWrite) {
@@ -207,15 +138,9 @@ public final class HttpGateway implements AutoCloseable {
 
   /** Starts the server. A page for {@code /} must have been added. */
   public void start() {
-    server.createContext("/", this::serve);
-    server.setExecutor(threads);
-    server.start();
+    listener.start(this::serve, threads);
   }
 
-  /**
-   * Serves a request. An IOException is propagated to the server, which closes the connection and
-   * frees its slot immediately. Closing the exchange instead would hold the slot until a timeout.
-   */
   private void serve(HttpExchange exchange) throws IOException {
     threads.endWaiting();
     String path = withoutPrefix(exchange.getRequestURI().getPath());
@@ -286,7 +211,7 @@ public final class HttpGateway implements AutoCloseable {
 
   @Override
   public void close() {
-    server.stop(0);
+    listener.stop();
     threads.close();
   }
 }

@@ -35,13 +35,14 @@ public final class HttpLogin {
   private final String cookiePath;
 
   /** The authenticated user of a request, or the error response if authentication failed. */
-  private sealed interface Admission {
+  sealed interface Admission {
     record Known(ConsoleUser user) implements Admission {}
 
     record Rejected(Response response) implements Admission {}
   }
 
   /**
+   * @param service the name of the port in the log
    * @param nowMs monotonic time
    * @param port the port of the console. It is part of the cookie name, because cookies apply to
    *     all ports of a host, where other brokers may run their consoles.
@@ -49,9 +50,10 @@ public final class HttpLogin {
    *     Path attribute, so that the browser limits it to {@code PREFIX/api}, where it was set. The
    *     console cannot name that path, because a proxy may have removed the prefix.
    */
-  public HttpLogin(Accounts accounts, LongSupplier nowMs, int port, boolean hasPublicUrls) {
+  public HttpLogin(
+      String service, Accounts accounts, LongSupplier nowMs, int port, boolean hasPublicUrls) {
     this.accounts = accounts;
-    this.passwords = new PasswordLogin(accounts, nowMs);
+    this.passwords = new PasswordLogin(service, accounts, nowMs);
     this.sessions = new Sessions(accounts, nowMs);
     this.cookie = "dure-" + port;
     this.cookiePath = hasPublicUrls ? "" : "; Path=/";
@@ -66,7 +68,7 @@ public final class HttpLogin {
         };
   }
 
-  private Admission admit(HttpExchange exchange) {
+  Admission admit(HttpExchange exchange) {
     String host = host(exchange);
     String page = header(exchange, OriginCheck.OUR_HEADER).orElse("");
     Optional<String> user =
@@ -224,7 +226,7 @@ public final class HttpLogin {
     return Optional.ofNullable(exchange.getRequestHeaders().getFirst(name));
   }
 
-  private static String host(HttpExchange exchange) {
+  static String host(HttpExchange exchange) {
     return exchange.getRemoteAddress().getAddress().getHostAddress();
   }
 

@@ -4,6 +4,7 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 
 /** Writes a response so that the client can read it, even if its request body was not read. */
 final class HttpReply {
@@ -18,8 +19,27 @@ final class HttpReply {
 
   /** Sends the response. The exchange stays open for {@link #discardBody}, except after HEAD. */
   static void send(HttpExchange exchange, Response response) throws IOException {
+    setHeaders(exchange, response.contentType());
+    response.headers().forEach(exchange.getResponseHeaders()::set);
+    if (isHead(exchange)) {
+      exchange.sendResponseHeaders(response.status(), -1);
+    } else {
+      exchange.sendResponseHeaders(response.status(), response.body().length);
+      exchange.getResponseBody().write(response.body());
+      exchange.getResponseBody().flush();
+    }
+  }
+
+  /** Begins a successful response of unknown length, which closing the exchange completes. */
+  static OutputStream begin(HttpExchange exchange, String contentType) throws IOException {
+    setHeaders(exchange, contentType);
+    exchange.sendResponseHeaders(200, 0);
+    return exchange.getResponseBody();
+  }
+
+  private static void setHeaders(HttpExchange exchange, String contentType) {
     Headers headers = exchange.getResponseHeaders();
-    headers.set("Content-Type", response.contentType());
+    headers.set("Content-Type", contentType);
     headers.set("Cache-Control", "no-store");
     headers.set("X-Content-Type-Options", "nosniff");
     headers.set("Referrer-Policy", "no-referrer");
@@ -31,14 +51,6 @@ final class HttpReply {
             + INLINE_SCRIPT
             + "; style-src 'self'; img-src 'self' data:;"
             + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'");
-    response.headers().forEach(headers::set);
-    if (isHead(exchange)) {
-      exchange.sendResponseHeaders(response.status(), -1);
-    } else {
-      exchange.sendResponseHeaders(response.status(), response.body().length);
-      exchange.getResponseBody().write(response.body());
-      exchange.getResponseBody().flush();
-    }
   }
 
   /**

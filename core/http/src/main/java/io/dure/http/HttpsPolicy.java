@@ -7,16 +7,15 @@ import com.sun.net.httpserver.HttpsParameters;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
- * Applies the TLS settings of the broker's port to the console: its certificate, protocols and
+ * Applies the TLS settings of the broker's port to an HTTP port: its certificate, protocols and
  * cipher suites, and {@code ssl.client.auth}.
  *
  * <p>The handshake only requests a client certificate, because health probes have none. Where one
- * is required, {@link #rejection} checks it for each request.
+ * is required, {@link HttpListener#lacksCertificate} checks it for each request.
  */
 final class HttpsPolicy extends HttpsConfigurator {
   private final ConsoleSettings.Tls tls;
@@ -31,21 +30,6 @@ final class HttpsPolicy extends HttpsConfigurator {
     SSLParameters ssl = tls.parameters().get();
     ssl.setWantClientAuth(tls.clientCertificate() != ConsoleSettings.ClientCertificate.IGNORED);
     parameters.setSSLParameters(ssl);
-  }
-
-  /**
-   * Returns an error response if a client certificate is required and is missing or no longer
-   * trusted.
-   */
-  static Optional<Response> rejection(ConsoleSettings.Tls tls, HttpExchange exchange) {
-    return tls.clientCertificate().isRequiredWithTls()
-            && !tls.trusts().test(clientCertificates(exchange))
-        ? Optional.of(
-            Response.rejected(
-                403,
-                "this console requires a client certificate that the broker trusts"
-                    + " (ssl.client.auth=required); only /health is served without one"))
-        : Optional.empty();
   }
 
   /** Returns the client's certificate chain; empty if it presented none. */

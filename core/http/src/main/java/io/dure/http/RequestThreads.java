@@ -1,11 +1,14 @@
 package io.dure.http;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 import java.io.InterruptedIOException;
-import java.util.LinkedHashSet;
-import java.util.SequencedSet;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 
 /**
  * Runs each HTTP request on a virtual thread, and limits the number of threads that wait for a
@@ -13,33 +16,84 @@ import java.util.concurrent.Executors;
  *
  * <p>When the limit is exceeded, the thread that has waited longest is interrupted, which closes
  * its connection. This prevents clients that stall in the middle of a request from locking out new
- * clients. Thread-safe.
+ * clients. A port whose clients may all arrive at once uses {@link #executeInTurn} instead.
+ * Thread-safe.
  */
 final class RequestThreads implements Executor, AutoCloseable {
   static final int MAX_WAITING = 128;
 
+  /**
+   * A client that has kept its thread waiting for this long is evicted if others need its place.
+   */
+  private static final long STALLED_MS = 2_000;
+
+  private final Semaphore turns = new Semaphore(MAX_WAITING, true);
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
-  /** The waiting threads, oldest first. Guarded by this. */
-  private final SequencedSet<Thread> waiting = new LinkedHashSet<>();
+  /**
+   * The waiting threads with the start of each wait in nanoseconds, oldest first. Guarded by this.
+   */
+  private final SequencedMap<Thread, Long> waiting = new LinkedHashMap<>();
 
   @Override
   public void execute(Runnable request) {
+    threads.execute(() -> run(request));
+  }
+
+  /**
+   * Runs the request once fewer than {@value #MAX_WAITING} others are running. Until then, its
+   * connection has no buffers.
+   */
+  void executeInTurn(Runnable request) {
     threads.execute(() -> {
-      beginWaiting();
-      try {
-        request.run();
-      } finally {
-        leave();
+      if (acquire(turns, 1, Long.MAX_VALUE)) {
+        try {
+          run(request);
+        } finally {
+          turns.release();
+        }
       }
     });
   }
 
+  /**
+   * Waits for permits, which stalled clients lose. Returns false after the timeout, or if the
+   * server is stopping.
+   */
+  boolean acquire(Semaphore permits, int count, long timeoutMs) {
+    try {
+      if (permits.tryAcquire(count, STALLED_MS, MILLISECONDS)) {
+        return true;
+      }
+      evictStalled();
+      return permits.tryAcquire(count, timeoutMs - STALLED_MS, MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  private synchronized void evictStalled() {
+    long beforeNs = System.nanoTime() - MILLISECONDS.toNanos(STALLED_MS);
+    while (!waiting.isEmpty() && waiting.firstEntry().getValue() - beforeNs <= 0) {
+      waiting.pollFirstEntry().getKey().interrupt();
+    }
+  }
+
+  private void run(Runnable request) {
+    beginWaiting();
+    try {
+      request.run();
+    } finally {
+      leave();
+    }
+  }
+
   /** Marks the current thread as waiting for its client, so that it may be evicted. */
   synchronized void beginWaiting() {
-    waiting.add(Thread.currentThread());
+    waiting.putIfAbsent(Thread.currentThread(), System.nanoTime());
     if (waiting.size() > MAX_WAITING) {
-      waiting.removeFirst().interrupt();
+      waiting.pollFirstEntry().getKey().interrupt();
     }
   }
 
@@ -56,7 +110,7 @@ final class RequestThreads implements Executor, AutoCloseable {
   }
 
   private synchronized boolean leave() {
-    return waiting.remove(Thread.currentThread());
+    return waiting.remove(Thread.currentThread()) != null;
   }
 
   @Override

@@ -9,8 +9,10 @@ import java.util.Map;
  * A response to an HTTP request.
  *
  * @param headers the headers specific to this response
+ * @param reason the text of a {@linkplain #rejected rejection}; otherwise empty
  */
-public record Response(int status, String contentType, byte[] body, Map<String, String> headers) {
+public record Response(
+    int status, String contentType, byte[] body, Map<String, String> headers, String reason) {
   private static final String JSON = "application/json; charset=utf-8";
   private static final String TEXT = "text/plain; charset=utf-8";
 
@@ -19,13 +21,13 @@ public record Response(int status, String contentType, byte[] body, Map<String, 
   }
 
   public Response(int status, String contentType, byte[] body) {
-    this(status, contentType, body, Map.of());
+    this(status, contentType, body, Map.of(), "");
   }
 
   public Response with(String header, String value) {
     Map<String, String> more = new HashMap<>(headers);
     more.put(header, value);
-    return new Response(status, contentType, body, more);
+    return new Response(status, contentType, body, more, reason);
   }
 
   public static Response json(String body) {
@@ -46,6 +48,6 @@ public record Response(int status, String contentType, byte[] body, Map<String, 
    */
   public static Response rejected(int status, String error) {
     String body = new JsonWriter().begin().put("error", error).end().toString();
-    return new Response(status, JSON, body.getBytes(StandardCharsets.UTF_8));
+    return new Response(status, JSON, body.getBytes(StandardCharsets.UTF_8), Map.of(), error);
   }
 }

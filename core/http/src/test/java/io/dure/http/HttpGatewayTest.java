@@ -55,7 +55,7 @@ class HttpGatewayTest {
   }
 
   private Socket send(String text) throws IOException {
-    var socket = new Socket("127.0.0.1", gateway.address().port());
+    var socket = new Socket("127.0.0.1", gateway.listener().address().port());
     sockets.add(socket);
     socket.getOutputStream().write(text.getBytes(US_ASCII));
     return socket;
@@ -133,7 +133,7 @@ class HttpGatewayTest {
 
     assertThat(statusLine(send(PROBE))).startsWith("HTTP/1.1 200");
     oldest.setSoTimeout(1);
-    // The server's request timeout is 10 s.
+    // The server's request timeout is 30 s.
     await().atMost(Duration.ofSeconds(8)).until(() -> isClosed(oldest));
   }
 

@@ -32,6 +32,7 @@ import java.util.stream.Stream;
  * @param corruptRanges the ranges that its replicas have not repaired, those of leaders first
  * @param keptDirectories the number of directories that it has set aside after a recovery of the
  *     metadata; empty before release 0.5.0
+ * @param registryUrl the URL of its schema registry, if its clients can reach one
  */
 public record NodeStatus(
     Map<Integer, Long> unheard,
@@ -48,7 +49,8 @@ public record NodeStatus(
     @Tag(2) List<LinkFailure> brokenLinks,
     @Tag(3) Optional<CompactionBacklog> compaction,
     @Tag(4) List<CorruptRange> corruptRanges,
-    @Tag(5) Optional<Integer> keptDirectories) {
+    @Tag(5) Optional<Integer> keptDirectories,
+    @Tag(6) Optional<String> registryUrl) {
   /** The limit of the corrupt ranges that a node lists. */
   public static final int MAX_LISTED = 1_000;
 
@@ -116,7 +118,8 @@ public record NodeStatus(
         brokenLinks,
         compaction,
         corruptRanges,
-        keptDirectories);
+        keptDirectories,
+        registryUrl);
   }
 
   public boolean isOpenToAll() {

@@ -70,13 +70,15 @@ public final class TestCluster implements AutoCloseable {
         List<Integer> ports,
         Map<String, String> settings,
         Map<String, Integer> topics,
-        boolean links) {}
+        boolean links,
+        boolean registry) {}
 
     private final int brokers;
     private List<Integer> ports = List.of();
     private final Map<String, String> settings = new LinkedHashMap<>();
     private final Map<String, Integer> topics = new LinkedHashMap<>();
     private boolean links;
+    private boolean registry;
 
     private Builder(int brokers) {
       if (brokers < 1 || brokers > 9) {
@@ -121,8 +123,14 @@ public final class TestCluster implements AutoCloseable {
       return this;
     }
 
+    /** Lets each broker serve the schema registry; see {@link TestCluster#schemaRegistryUrl}. */
+    public Builder withSchemaRegistry() {
+      registry = true;
+      return this;
+    }
+
     private Plan plan() {
-      return new Plan(brokers, ports, Map.copyOf(settings), Map.copyOf(topics), links);
+      return new Plan(brokers, ports, Map.copyOf(settings), Map.copyOf(topics), links, registry);
     }
 
     /** Starts the brokers and returns when they are ready. */
@@ -157,6 +165,7 @@ public final class TestCluster implements AutoCloseable {
   private final List<TestBroker> brokers = new ArrayList<>();
   private final List<AutoCloseable> clients = new ArrayList<>();
   private final Optional<BrokerLinks> links;
+  private final List<String> registries;
   private final FaultScopes faultScopes = new FaultScopes(this);
   private boolean shared;
 
@@ -184,6 +193,10 @@ public final class TestCluster implements AutoCloseable {
         IntStream.rangeClosed(1, plan.brokers())
             .mapToObj(
                 id -> links.map(all -> all.address(id)).orElse("127.0.0.1:" + ports.get(id - 1)))
+            .toList();
+    registries =
+        FreePorts.next(plan.registry() ? plan.brokers() : 0).stream()
+            .map(port -> "127.0.0.1:" + port)
             .toList();
     // Also clean up if the test run is aborted, because the broker processes would keep running.
     Runtime.getRuntime().addShutdownHook(new Thread(this::end));
@@ -217,6 +230,7 @@ public final class TestCluster implements AutoCloseable {
               .withAdvertisedAddress(address)
               .withFounders(addresses)
               .withSettings(plan.settings())
+              .withSettings(plan.registry() ? Map.of("registry", registries.get(id - 1)) : Map.of())
               .withJvmOptions("-Xmx256m", "-Ddure.clock=" + clock.toUri())
               // Cuts startup time by a third; only long-running loads benefit from the optimizing
               // compiler.
@@ -238,6 +252,14 @@ public final class TestCluster implements AutoCloseable {
   /** Returns the value for the clients' {@code bootstrap.servers} setting. */
   public String bootstrapServers() {
     return brokers.stream().map(TestBroker::address).collect(Collectors.joining(","));
+  }
+
+  /** Returns the value for the clients' {@code schema.registry.url} setting: one URL per broker. */
+  public String schemaRegistryUrl() {
+    if (registries.isEmpty()) {
+      throw new IllegalStateException("this requires a cluster built with withSchemaRegistry()");
+    }
+    return registries.stream().map(address -> "http://" + address).collect(Collectors.joining(","));
   }
 
   /**

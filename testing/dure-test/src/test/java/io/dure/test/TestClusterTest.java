@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
@@ -42,6 +44,14 @@ class TestClusterTest {
       leader.restart();
     }
     assertEquals(101, kafka.records(topic).size());
+  }
+
+  @Test
+  void schemaRegistryIsServedOnRequest() throws Exception {
+    try (TestCluster kafka = TestCluster.of(1).withSchemaRegistry().start();
+        var subjects = URI.create(kafka.schemaRegistryUrl() + "/subjects").toURL().openStream()) {
+      assertEquals("[]", new String(subjects.readAllBytes(), StandardCharsets.UTF_8));
+    }
   }
 
   @Test

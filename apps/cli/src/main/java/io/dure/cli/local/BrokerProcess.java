@@ -171,6 +171,14 @@ public final class BrokerProcess {
     return ready.join().orElseThrow().replaceFirst(".*console=(\\S+).*", "$1");
   }
 
+  /** Returns the URL of a ready broker's schema registry, or empty if it is disabled. */
+  Optional<String> registry() {
+    return ready
+        .join()
+        .filter(line -> line.contains(" registry="))
+        .map(line -> line.replaceFirst(".* registry=(\\S+).*", "$1"));
+  }
+
   /** Returns the broker's command line, shell-quoted and independent of the working directory. */
   public String command() {
     return ShellWord.join(command);

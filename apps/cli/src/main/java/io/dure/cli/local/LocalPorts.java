@@ -14,20 +14,22 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * Assigns the addresses of the brokers and consoles of {@code dure up}. Brokers that start
- * concurrently would otherwise claim the console ports in a different order each time.
+ * Assigns the addresses of the brokers, consoles and schema registries of {@code dure up}. Brokers
+ * that start concurrently would otherwise claim the console ports in a different order each time.
  *
  * @param first the port of the first broker
  * @param nodes the number of brokers
  * @param isFree whether a port is available on the loopback interface
  */
 record LocalPorts(int first, int nodes, IntPredicate isFree) {
-  static final String NO_CONSOLE = "off";
+  static final String OFF = "off";
   private static final String LOOPBACK = "127.0.0.1";
   private static final int MAX_PORT = 65_535;
 
   /** The default port of the first console. */
   private static final int CONSOLE_PORT = 9080;
+
+  private static final int REGISTRY_PORT = 8081;
 
   LocalPorts(int first, int nodes) {
     this(first, nodes, LocalPorts::canBind);
@@ -54,36 +56,51 @@ record LocalPorts(int first, int nodes, IntPredicate isFree) {
    *     the first range from port 9080 that has one free port per broker is used
    */
   List<String> consoles(Optional<String> given) {
+    return addresses("console", CONSOLE_PORT, given, isFree);
+  }
+
+  /** Returns each broker's value for {@code --registry}, like {@link #consoles} from port 8081. */
+  List<String> registries(Optional<String> given, List<String> consoles) {
+    return addresses(
+        "registry",
+        REGISTRY_PORT,
+        given,
+        port -> consoles.stream().noneMatch(it -> it.endsWith(":" + port)) && isFree.test(port));
+  }
+
+  private List<String> addresses(
+      String name, int defaultPort, Optional<String> given, IntPredicate free) {
     if (given.isEmpty()) {
       return consecutive(
           LOOPBACK,
-          firstOfFreePorts(CONSOLE_PORT, nodes, port -> !isBroker(port) && isFree.test(port)));
+          firstOfFreePorts(name, defaultPort, port -> !isBroker(port) && free.test(port)));
     }
-    if (given.get().equals(NO_CONSOLE)) {
-      return Collections.nCopies(nodes, NO_CONSOLE);
+    if (given.get().equals(OFF)) {
+      return Collections.nCopies(nodes, OFF);
     }
-    Endpoint address = parse(given.get());
+    Endpoint address = parse(name, given.get());
     if (address.port() == 0) {
       return Collections.nCopies(nodes, address.toString());
     }
-    requireInRange("the port of --console", address.port());
+    requireInRange("the port of --" + name, address.port());
     for (int port = address.port(); port < address.port() + nodes; port++) {
-      if (isBroker(port) || (address.host().equals(LOOPBACK) && !isFree.test(port))) {
+      if (isBroker(port) || (address.host().equals(LOOPBACK) && !free.test(port))) {
         throw new CommandException(
-            "console port %d is %s; choose a different first port with --console"
-                .formatted(port, isBroker(port) ? "also a broker's port" : "not available"));
+            "%s port %d is %s; choose a different first port with --%s"
+                .formatted(
+                    name, port, isBroker(port) ? "also a broker's port" : "not available", name));
       }
     }
     return consecutive(address.host(), address.port());
   }
 
-  private static Endpoint parse(String console) {
+  private static Endpoint parse(String name, String given) {
     try {
-      return Addresses.read(console.matches("\\d+") ? LOOPBACK + ":" + console : console);
+      return Addresses.read(given.matches("\\d+") ? LOOPBACK + ":" + given : given);
     } catch (ConfigException e) {
       throw new CommandException(
-          "--console %s is invalid: expected PORT, HOST:PORT or off, with a port up to %d"
-              .formatted(console, MAX_PORT));
+          "--%s %s is invalid: expected PORT, HOST:PORT or off, with a port up to %d"
+              .formatted(name, given, MAX_PORT));
     }
   }
 
@@ -106,19 +123,20 @@ record LocalPorts(int first, int nodes, IntPredicate isFree) {
   }
 
   /**
-   * Returns the first of {@code count} consecutive free ports, starting the search at {@code from}.
+   * Returns the first of consecutive free ports for all brokers, starting the search at {@code
+   * from}.
    */
-  private static int firstOfFreePorts(int from, int count, IntPredicate free) {
-    int first = from;
-    for (int port = from; port < first + count; port++) {
+  private int firstOfFreePorts(String name, int from, IntPredicate free) {
+    int start = from;
+    for (int port = from; port < start + nodes; port++) {
       if (port > MAX_PORT) {
-        throw new CommandException("no ports are available for the consoles; use --console off");
+        throw new CommandException("no ports are available; use --%s off".formatted(name));
       }
       if (!free.test(port)) {
-        first = port + 1;
+        start = port + 1;
       }
     }
-    return first;
+    return start;
   }
 
   private static boolean canBind(int port) {

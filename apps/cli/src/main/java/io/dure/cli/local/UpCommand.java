@@ -14,6 +14,7 @@ import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -59,6 +60,14 @@ public final class UpCommand implements Callable<Integer> {
           "Address of the first broker's console as PORT or HOST:PORT, or off; the others use"
               + " consecutive ports (default: the first free ports from 9080).")
   Optional<String> console = Optional.empty();
+
+  @Option(
+      names = "--registry",
+      paramLabel = "PORT",
+      description =
+          "Port of the first broker's schema registry, or off; the others use consecutive ports"
+              + " (default: the first free ports from 8081).")
+  Optional<String> registry = Optional.empty();
 
   @Option(
       names = "--data",
@@ -108,6 +117,7 @@ public final class UpCommand implements Callable<Integer> {
     var ports = new LocalPorts(port, nodes);
     List<String> addresses = ports.brokers();
     List<String> consoles = ports.consoles(console);
+    List<String> registries = ports.registries(registry, consoles);
     if (nodes > 1) {
       options.add("--cluster");
       options.add(
@@ -118,7 +128,12 @@ public final class UpCommand implements Callable<Integer> {
     return IntStream.range(0, nodes)
         .mapToObj(i ->
             new BrokerProcess.Plan(
-                i + 1, addresses.get(i), local.directory(i + 1), options, consoles.get(i)))
+                i + 1,
+                addresses.get(i),
+                local.directory(i + 1),
+                Stream.concat(options.stream(), Stream.of("--registry", registries.get(i)))
+                    .toList(),
+                consoles.get(i)))
         .toList();
   }
 
@@ -157,7 +172,11 @@ public final class UpCommand implements Callable<Integer> {
     out.line(
         "bootstrap.servers="
             + brokers.stream().map(each -> each.plan().listen()).collect(Collectors.joining(",")));
-    if (!first.console().equals(LocalPorts.NO_CONSOLE)) {
+    List<String> registries = brokers.stream().flatMap(each -> each.registry().stream()).toList();
+    if (!registries.isEmpty()) {
+      out.line("schema.registry.url=" + String.join(",", registries));
+    }
+    if (!first.console().equals(LocalPorts.OFF)) {
       boolean isHttps = isSecure && !LOOPBACK.matcher(first.console()).matches();
       out.line("console " + (isHttps ? "https://" : "http://") + first.console());
     }

@@ -20,14 +20,24 @@ final class UpSettings {
   /** Settings that differ between brokers, and the option of {@code up} that determines them. */
   private static final Map<String, String> OPTIONS =
       Map.of(
-          "listeners", "--port",
-          "port", "--port",
-          "log.dirs", "--data",
-          "log.dir", "--data",
-          "console", "--console",
-          "secure", "--secure",
-          "cluster", "--nodes",
-          "controller.quorum.voters", "--nodes");
+          "listeners",
+          "--port",
+          "port",
+          "--port",
+          "log.dirs",
+          "--data",
+          "log.dir",
+          "--data",
+          "console",
+          "--console",
+          "registry",
+          "--registry",
+          "secure",
+          "--secure",
+          "cluster",
+          "--nodes",
+          "controller.quorum.voters",
+          "--nodes");
 
   /** Settings that differ between brokers and have no corresponding option. */
   private static final Set<String> FIXED =

@@ -28,6 +28,17 @@ class LocalPortsTest {
   }
 
   @Test
+  void registriesAvoidThePortsOfConsoles() {
+    assertThat(ports.registries(Optional.empty(), ports.consoles(Optional.empty())))
+        .containsExactly("127.0.0.1:8081", "127.0.0.1:8082");
+    assertThat(ports.registries(Optional.empty(), ports.consoles(Optional.of("8080"))))
+        .containsExactly("127.0.0.1:8082", "127.0.0.1:8083");
+    assertThatThrownBy(
+            () -> ports.registries(Optional.of("9093"), ports.consoles(Optional.empty())))
+        .hasMessageContaining("registry port 9093 is also a broker's port");
+  }
+
+  @Test
   void unusableConsoleAddressIsRejected() {
     assertThatThrownBy(() -> ports.consoles(Optional.of("9091")))
         .hasMessageContaining("9092 is also a broker's port");

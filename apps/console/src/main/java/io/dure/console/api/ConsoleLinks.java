@@ -6,7 +6,7 @@ import io.dure.config.PublicUrl;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
 import io.dure.http.ConsoleSettings;
-import io.dure.http.HttpGateway;
+import io.dure.http.HttpListener;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.metadata.BrokerImage;
@@ -24,16 +24,10 @@ import java.util.Optional;
 public record ConsoleLinks(NodeView nodeView) {
 
   /** Returns the link to this broker's console. */
-  public static Link.Response report(HttpGateway gateway, ConsoleSettings settings) {
-    Endpoint bound = gateway.address();
-    String host =
-        gateway.isWildcard()
-            ? settings.hosts().stream().findFirst().orElse(bound.host())
-            : bound.host();
-    String scheme = gateway.isEncrypted() ? "https://" : "http://";
+  public static Link.Response report(HttpListener listener, ConsoleSettings settings) {
     return new Link.Response(
-        scheme + new Endpoint(host, bound.port()),
-        gateway.isLoopback(),
+        listener.url(settings.hosts().stream().findFirst().orElse(listener.address().host())),
+        listener.isLoopback(),
         settings.publicUrls().stream().map(PublicUrl::toString).toList());
   }
 

@@ -57,20 +57,32 @@ public final class Arguments {
         --token TOKEN|FILE       The join token of a secure cluster, or a file that
                                  contains it.
         --console HOST:PORT|off  The address of the console, /metrics and /health.
+        --registry HOST:PORT     The address of the schema registry (default: off).
       """
           .formatted(ProgramName.DURE);
 
   private static final Map<String, String> FLAGS =
       Map.of(
-          "--node", NodeKeys.NODE_ID.key(),
-          "--listen", NodeKeys.LISTENERS.key(),
-          "--advertise", NodeKeys.ADVERTISED_LISTENERS.key(),
-          "--data", NodeKeys.LOG_DIRS.key(),
-          "--cluster", NodeKeys.CLUSTER.key(),
-          "--join", NodeKeys.JOIN.key(),
-          "--secure", SecurityKeys.SECURE.key(),
-          "--token", SecurityKeys.JOIN_TOKEN.key(),
-          "--console", NodeKeys.CONSOLE.key());
+          "--node",
+          NodeKeys.NODE_ID.key(),
+          "--listen",
+          NodeKeys.LISTENERS.key(),
+          "--advertise",
+          NodeKeys.ADVERTISED_LISTENERS.key(),
+          "--data",
+          NodeKeys.LOG_DIRS.key(),
+          "--cluster",
+          NodeKeys.CLUSTER.key(),
+          "--join",
+          NodeKeys.JOIN.key(),
+          "--secure",
+          SecurityKeys.SECURE.key(),
+          "--token",
+          SecurityKeys.JOIN_TOKEN.key(),
+          "--console",
+          NodeKeys.CONSOLE.key(),
+          "--registry",
+          NodeKeys.REGISTRY.key());
 
   /** The character that the JVM substitutes for each byte that the locale cannot decode. */
   private static final char UNREADABLE = '\ufffd';

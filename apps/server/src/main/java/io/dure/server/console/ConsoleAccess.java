@@ -2,7 +2,9 @@ package io.dure.server.console;
 
 import io.dure.base.Endpoint;
 import io.dure.broker.ApiHandlers;
+import io.dure.config.ConfigException;
 import io.dure.config.NodeKeys;
+import io.dure.config.Setting;
 import io.dure.http.ConsoleSettings;
 import io.dure.http.ConsoleSettings.ClientCertificate;
 import io.dure.net.ListenerSecurity;
@@ -20,8 +22,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Derives the console's address, encryption and login from the listeners, so that it does not admit
- * a client that they would reject.
+ * Derives the addresses, encryption and login of the console and the schema registry from the
+ * listeners, so that neither admits a client that they would reject.
  *
  * @param listeners the first is the inter-broker listener, whose certificates the console uses
  */
@@ -30,10 +32,48 @@ public record ConsoleAccess(
 
   /** Returns the console's address, or empty if it is disabled. */
   public static Optional<Endpoint> address(Config config) {
-    boolean hasHost = !config.textOf(NodeKeys.CONSOLE).strip().startsWith(":");
+    return address(config, NodeKeys.CONSOLE, config.listeners());
+  }
+
+  private static Optional<Endpoint> address(
+      Config config, Setting<Optional<Endpoint>> setting, List<ListenerConfig> listeners) {
+    boolean hasHost = !config.textOf(setting).strip().startsWith(":");
     return config
-        .get(NodeKeys.CONSOLE)
-        .map(it -> hasHost ? it : new Endpoint(widestHost(config.listeners()), it.port()));
+        .get(setting)
+        .map(it -> hasHost ? it : new Endpoint(widestHost(listeners), it.port()));
+  }
+
+  /**
+   * Returns the registry's address, or empty if it is disabled. Its clients make changes, so it may
+   * listen only on loopback or where a listener does. If it has no TLS, that listener must have
+   * none.
+   */
+  public static Optional<Endpoint> registryAddress(Config config) throws ConfigException {
+    boolean hasTls = config.listeners().getFirst().tls().isPresent();
+    List<ListenerConfig> models =
+        config.listeners().stream().filter(it -> hasTls || it.tls().isEmpty()).toList();
+    Optional<Endpoint> address = address(config, NodeKeys.REGISTRY, models);
+    if (address.isEmpty()) {
+      return address;
+    }
+    String host = address.get().host();
+    if (reach(host) > 0
+        && models.stream()
+            .map(it -> it.address().host())
+            .noneMatch(it -> reach(it) == 2 || resolved(host).equals(resolved(it)))) {
+      throw new ConfigException(
+          ("the schema registry at %s would accept connections that no %slistener of this broker"
+                  + " accepts; use --registry :%d to listen where the listeners do")
+              .formatted(
+                  address.get(),
+                  models.size() < config.listeners().size() ? "unencrypted " : "",
+                  address.get().port()));
+    }
+    return address;
+  }
+
+  private static Optional<InetAddress> resolved(String host) {
+    return Optional.ofNullable(new InetSocketAddress(host, 0).getAddress());
   }
 
   private static String widestHost(List<ListenerConfig> listeners) {
@@ -45,7 +85,7 @@ public record ConsoleAccess(
 
   /** Ranks a host by who can connect to it: this machine, one network, or all networks. */
   private static int reach(String host) {
-    InetAddress address = new InetSocketAddress(host, 0).getAddress();
+    InetAddress address = resolved(host).orElse(null);
     if (address == null || address.isLoopbackAddress()) {
       return 0;
     }

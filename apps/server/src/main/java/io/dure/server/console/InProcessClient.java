@@ -4,6 +4,7 @@ import io.dure.base.NodeId;
 import io.dure.broker.NodeClient;
 import io.dure.broker.UserRequests;
 import io.dure.broker.request.ForwardedRequestCodec;
+import io.dure.broker.request.RequestContext.Origin;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.ClusterClient.Rejected;
@@ -59,6 +60,7 @@ public record InProcessClient(
     var outcome = new CompletableFuture<Supplier<R>>();
     UserRequests handler = requests.get().orElseThrow(InProcessClient::starting);
     handler.handle(
+        Origin.CONSOLE,
         user.map(InProcessClient::identity),
         request,
         response -> outcome.complete(() -> response),

@@ -48,6 +48,8 @@ public record RequestContext(
     CLIENT,
     /** The web console of any broker, on behalf of its user. */
     CONSOLE,
+    /** The schema registry's HTTP listener on this broker, on behalf of its user. */
+    REGISTRY,
     /** A node of the cluster, on its own behalf. */
     NODE
   }
@@ -76,14 +78,20 @@ public record RequestContext(
   }
 
   /**
-   * Returns the context for a request of a console user.
+   * Returns the context for a request that a user has sent over HTTP.
    *
    * @param host empty if the console requires no login
    */
-  public static RequestContext ofConsole(
-      short version, String principal, String host, Access access, Allowance allowance, Loop home) {
+  public static RequestContext ofUser(
+      Origin origin,
+      short version,
+      String principal,
+      String host,
+      Access access,
+      Allowance allowance,
+      Loop home) {
     return new RequestContext(
-        Origin.CONSOLE,
+        origin,
         version,
         CONSOLE_CLIENT_ID,
         host,
@@ -116,9 +124,11 @@ public record RequestContext(
 
   /** Returns the client as the audit log names it. */
   public String actor() {
-    return origin == Origin.CONSOLE
-        ? consoleActor(principal, clientHost)
-        : "%s, %s at %s:%d".formatted(principal, clientId, clientHost, clientPort);
+    return switch (origin) {
+      case CONSOLE -> consoleActor(principal, clientHost);
+      case REGISTRY -> "%s, registry at %s".formatted(principal, clientHost);
+      case CLIENT, NODE -> "%s, %s at %s:%d".formatted(principal, clientId, clientHost, clientPort);
+    };
   }
 
   /** Returns a console user as the audit log names it. */

@@ -179,6 +179,7 @@ class AdminApiTest {
             List.of(),
             Optional.empty(),
             List.of(),
+            Optional.empty(),
             Optional.empty());
 
     assertThat(status.memory()).containsExactly(known);

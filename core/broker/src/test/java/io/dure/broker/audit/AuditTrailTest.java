@@ -194,8 +194,14 @@ class AuditTrailTest {
               .setName("t")
               .setPartitions(List.of(new OffsetCommitResponsePartition()));
       var console =
-          RequestContext.ofConsole(
-              (short) 2, "User:ann", "h", Access.ALL, Allowance.UNLIMITED, cluster.loop);
+          RequestContext.ofUser(
+              RequestContext.Origin.CONSOLE,
+              (short) 2,
+              "User:ann",
+              "h",
+              Access.ALL,
+              Allowance.UNLIMITED,
+              cluster.loop);
       exchange(resets, console, request, new OffsetCommitResponseData().setTopics(List.of(topic)));
     }
 

@@ -1,5 +1,6 @@
 package io.dure.http.login;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +16,7 @@ public final class PasswordLogin {
   private static final Logger log = LoggerFactory.getLogger(PasswordLogin.class);
 
   private static final int MAX_CONCURRENT_CHECKS = 2;
-  private static final long ACQUIRE_TIMEOUT_MS = 1_000;
+  private static final long ACQUIRE_TIMEOUT_MS = 10_000;
 
   /** The maximum length of a user name. It also bounds the memory used to track failed logins. */
   private static final int MAX_NAME_CHARS = 255;
@@ -39,15 +40,19 @@ public final class PasswordLogin {
     record Undecided() implements Outcome {}
   }
 
+  private final String service;
   private final Accounts accounts;
   private final LongSupplier nowMs;
   private final FailedLogins failures = new FailedLogins();
-  private final Semaphore checks = new Semaphore(MAX_CONCURRENT_CHECKS);
+  private final Semaphore checks = new Semaphore(MAX_CONCURRENT_CHECKS, true);
+  private final RecentPasswords recent = new RecentPasswords();
 
   /**
+   * @param service the name of the port in the log
    * @param nowMs monotonic time
    */
-  public PasswordLogin(Accounts accounts, LongSupplier nowMs) {
+  public PasswordLogin(String service, Accounts accounts, LongSupplier nowMs) {
+    this.service = service;
     this.accounts = accounts;
     this.nowMs = nowMs;
   }
@@ -76,7 +81,12 @@ public final class PasswordLogin {
     // Read the version first, so that a concurrent password change ends the session at the next
     // request.
     Optional<String> version = accounts.passwordVersion(user);
-    return switch (accounts.check(user, password)) {
+    Accounts.Check check =
+        recent.check(
+            List.of(user, password, version.toString()),
+            nowMs.getAsLong(),
+            () -> accounts.check(user, password));
+    return switch (check) {
       case RIGHT -> {
         failures.succeeded(user, host);
         yield new Outcome.Right(version.orElse(""));
@@ -86,7 +96,8 @@ public final class PasswordLogin {
         // Log only the names of existing users, because people sometimes type a password into the
         // name field.
         log.info(
-            "console login from {} failed: {}",
+            "{} login from {} failed: {}",
+            service,
             host,
             version.isEmpty() ? "unknown user" : "invalid password for user " + user);
         yield new Outcome.Wrong();

@@ -107,7 +107,7 @@ public final class Sessions {
   }
 
   /** Hashes a key, so that lookup timing reveals nothing about the keys. */
-  private static String hash(String key) {
+  static String hash(String key) {
     try {
       byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
       return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 class PasswordLoginTest {
   private final AtomicLong nowMs = new AtomicLong();
   private final FakeAccounts accounts = new FakeAccounts();
-  private final PasswordLogin login = new PasswordLogin(accounts, nowMs::get);
+  private final PasswordLogin login = new PasswordLogin("console", accounts, nowMs::get);
 
   private Outcome attempt(String password, String host) {
     return login.check("root", password, host);
@@ -38,6 +38,22 @@ class PasswordLoginTest {
     assertThat(attempt("r:oot", "10.0.0.1")).isInstanceOf(Outcome.Right.class);
     assertThat(attempt("wrong", "10.0.0.1")).isEqualTo(new Outcome.Wrong());
     assertThat(attempt("r:oot", "10.0.0.1")).isInstanceOf(Outcome.Right.class);
+  }
+
+  @Test
+  void rightPasswordIsRememberedUntilItChangesOrExpires() {
+    accounts.passwords.put("ann", "old");
+    assertThat(login.check("ann", "old", "10.0.0.1")).isInstanceOf(Outcome.Right.class);
+    accounts.passwords.put("ann", "new");
+    assertThat(login.check("ann", "old", "10.0.0.1")).isEqualTo(new Outcome.Wrong());
+
+    // The version of this user's password never changes.
+    assertThat(attempt("r:oot", "10.0.0.1")).isInstanceOf(Outcome.Right.class);
+    accounts.passwords.put("root", "other");
+    assertThat(attempt("r:oot", "10.0.0.1")).isInstanceOf(Outcome.Right.class);
+    assertThat(attempt("wrong", "10.0.0.1")).isEqualTo(new Outcome.Wrong());
+    nowMs.addAndGet(RecentPasswords.EXPIRY_MS);
+    assertThat(attempt("r:oot", "10.0.0.1")).isEqualTo(new Outcome.Wrong());
   }
 
   @Test
