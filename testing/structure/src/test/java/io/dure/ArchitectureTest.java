@@ -161,6 +161,7 @@ class ArchitectureTest {
               "durability",
               "peer",
               "stall",
+              "clients",
               "host",
               "metadata",
               "partition"),

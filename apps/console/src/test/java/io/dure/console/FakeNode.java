@@ -392,7 +392,7 @@ public final class FakeNode
       return Optional.empty();
     }
     if (request instanceof AdminRequest.ListTopicProducers) {
-      var producer = new TopicProducer("app", "User:ann", "10.0.0.7", 9, 1.5, 300, wallMs);
+      var producer = new TopicProducer("app", "User:ann", "10.0.0.7", 9, 1.5, 300, wallMs, 0, "");
       return Optional.of(
           (R) new AdminRequest.ListTopicProducers.Response(List.of(producer), false));
     }

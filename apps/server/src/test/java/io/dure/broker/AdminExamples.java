@@ -49,6 +49,7 @@ import io.dure.model.RestoreOptions;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupRequest;
+import io.dure.rpc.ClientAdminRequest;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorAdminRequest.AlterMirror;
 import io.dure.rpc.MirrorAdminRequest.CancelPromotion;
@@ -71,6 +72,8 @@ import io.dure.security.AclOperation;
 import io.dure.security.PermissionType;
 import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
+import io.dure.wire.ClientActivity;
+import io.dure.wire.ClientSoftware;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -156,6 +159,9 @@ final class AdminExamples {
         of(_ -> new AdminRequest.DescribeNode(SELF), describe),
         of(_ -> new AdminRequest.DescribeReplicas(SELF, List.of()), describe),
         of(_ -> new AdminRequest.ListTopicProducers(SELF, TOPIC), describe, topic(DESCRIBE)),
+        of(AdminExamples::listClients, describe, topic(DESCRIBE)).hiding("the-client"),
+        of(AdminExamples::listClients, describe, topic(DESCRIBE), group(DESCRIBE)).hiding(GROUP),
+        of(AdminExamples::disconnectClients, alter),
         of(AdminExamples::lagHistory, group(DESCRIBE), topic(DESCRIBE)),
         of(_ -> new AdminRequest.RunCheckup(), describe, group(DESCRIBE), topic(DESCRIBE))
             .hiding("GROUP_STUCK"),
@@ -500,6 +506,27 @@ final class AdminExamples {
     var request = SharePermissions.alterOffsets();
     request.topics().forEach(topic -> topic.partitions().getFirst().setPartitionIndex(1));
     fixture.call(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, 0, request);
+  }
+
+  private static AdminRequest<?> listClients(AuthorizationFixture fixture) {
+    disconnectClients(fixture);
+    return new ClientAdminRequest.ListClients(
+        ClientAdminRequest.Selection.ALL,
+        ClientAdminRequest.Scope.ALL,
+        Optional.of(TOPIC),
+        true,
+        ClientAdminRequest.Order.TRAFFIC);
+  }
+
+  private static AdminRequest<?> disconnectClients(AuthorizationFixture fixture) {
+    var source =
+        new ClientActivity.Source("User:bob", "the-client", ClientSoftware.UNKNOWN, "10.0.0.1", 1);
+    ClientActivity client =
+        fixture.handlers.dispatcher().onConnected(source, () -> fixture.remoteChanges.add(source));
+    client.onRead(fixture.topic, 1);
+    client.onGroupUsed(GROUP);
+    return new ClientAdminRequest.DisconnectClients(
+        ClientAdminRequest.Selection.ofUser("User:bob"));
   }
 
   private static AdminRequest<?> lagHistory(AuthorizationFixture fixture) {

@@ -15,9 +15,9 @@ import java.util.TreeMap;
 final class MemoryCheck {
   private static final int NEARLY_FULL_PERCENT = 90;
 
-  /** A mirror that is catching up, or a few console users, reserve all of these budgets. */
+  /** A mirror that is catching up, a few console users or past clients fill these budgets. */
   private static final Set<Budget> FULL_IN_NORMAL_USE =
-      Set.of(Budget.MIRRORS, Budget.MIRROR_BUFFERS, Budget.CONSOLE);
+      Set.of(Budget.MIRRORS, Budget.MIRROR_BUFFERS, Budget.CONSOLE, Budget.CLIENTS);
 
   private MemoryCheck() {}
 
@@ -100,6 +100,7 @@ final class MemoryCheck {
           MIRRORS,
           MIRROR_BUFFERS,
           BACKUP,
+          CLIENTS,
           CONSOLE ->
           false;
     };

@@ -17,6 +17,7 @@ import static io.dure.security.AclOperation.WRITE;
 
 import io.dure.base.Rng;
 import io.dure.broker.admin.AdminApi;
+import io.dure.broker.admin.ClientRequests;
 import io.dure.broker.admin.ClusterReports;
 import io.dure.broker.admin.DeletedTopicRequests;
 import io.dure.broker.admin.ObservationRequests;
@@ -97,6 +98,9 @@ import io.dure.broker.txn.ProducerIds;
 import io.dure.broker.txn.RemoteTransactionVerifier;
 import io.dure.broker.txn.TxnShards;
 import io.dure.broker.txn.WriteTxnMarkersHandler;
+import io.dure.memory.Budget;
+import io.dure.runtime.clients.ClientQueries;
+import io.dure.runtime.clients.ClientTable;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.security.AclOperation;
@@ -109,6 +113,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  *
  * @param dispatcher passes the requests of clients and nodes to the table
  * @param reports the state that this node reports to other nodes
+ * @param clientRequests the table of clients and its requests
  * @param telemetry the metrics pushed by clients
  * @param authorization determines the permissions of clients
  * @param accessLog the log of denied operations
@@ -118,6 +123,7 @@ public record ApiHandlers(
     Operations operations,
     Dispatcher dispatcher,
     ClusterReports reports,
+    ClientRequests clientRequests,
     ClientTelemetry telemetry,
     Authorization authorization,
     AccessLog accessLog,
@@ -130,6 +136,7 @@ public record ApiHandlers(
   /** Registers the handlers for the typed requests of other nodes. */
   public void registerWith(RequestHandlers handlers) {
     reports.registerWith(handlers);
+    clientRequests.registerWith(handlers);
     userRequests.registerWith(handlers);
     ListGroupsHandler.registerWith(handlers, groups);
     ListTransactionsHandler.registerWith(handlers, transactions);
@@ -173,13 +180,18 @@ public record ApiHandlers(
     new ObservationRequests(cluster).addTo(table);
     new TeamRequests(cluster, settings, broker.authorizer().isPresent(), broker.blocking())
         .addTo(table);
+    var clients = new ClientTable(broker.memory().of(Budget.CLIENTS), cluster::nowMs);
+    var clientRequests =
+        new ClientRequests(
+            cluster, new ClientQueries(clients, cluster::wallMs), broker.home(), broker.blocking());
+    clientRequests.addTo(table);
     // Records
     table
         .traffic(
             ApiKeys.PRODUCE,
             topic(WRITE).and(transaction(WRITE).when("if transactional")),
             new ProduceHandler(
-                cluster, partitions, settings, verifier, reports.producers(), broker.validation()))
+                cluster, partitions, settings, verifier, clients, broker.validation()))
         .read(
             ApiKeys.FETCH,
             topic(READ),
@@ -411,8 +423,9 @@ public record ApiHandlers(
         ApiKeys.API_VERSIONS, Permission.NONE, new ApiVersionsHandler(cluster, table.served()));
     return new ApiHandlers(
         table,
-        new Dispatcher(table, authorization, quotas, broker.partitions()::tryAdmitWrite),
+        new Dispatcher(table, authorization, quotas, clients, broker.partitions()::tryAdmitWrite),
         reports,
+        clientRequests,
         telemetry,
         authorization,
         accessLog,

@@ -11,14 +11,17 @@ import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.broker.security.Authorization;
 import io.dure.metadata.Access;
+import io.dure.runtime.clients.ClientTable;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.peer.RpcHandler;
 import io.dure.text.ErrorText;
 import io.dure.wire.AdminFrame;
+import io.dure.wire.ClientActivity;
 import io.dure.wire.ClientCall;
 import io.dure.wire.Request;
 import io.dure.wire.RequestSink;
 import io.dure.wire.Responder;
+import io.dure.wire.WireError;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -56,6 +59,7 @@ public final class Dispatcher implements RequestSink {
   private final Operations table;
   private final Authorization authorization;
   private final ClientQuotas quotas;
+  private final ClientTable clients;
   private final IntPredicate admitsWrite;
 
   /**
@@ -65,10 +69,12 @@ public final class Dispatcher implements RequestSink {
       Operations table,
       Authorization authorization,
       ClientQuotas quotas,
+      ClientTable clients,
       IntPredicate admitsWrite) {
     this.table = table;
     this.authorization = authorization;
     this.quotas = quotas;
+    this.clients = clients;
     this.admitsWrite = admitsWrite;
   }
 
@@ -88,6 +94,16 @@ public final class Dispatcher implements RequestSink {
   }
 
   @Override
+  public ClientActivity onConnected(ClientActivity.Source source, Runnable disconnect) {
+    return clients.connect(source, disconnect);
+  }
+
+  @Override
+  public void onFailedLogin(ClientActivity.Source source) {
+    clients.onFailedLogin(source);
+  }
+
+  @Override
   public void dispatch(Request request, Responder responder) {
     Handler<ApiMessage, ApiMessage> handler = table.handlerOf(request.api()).orElse(null);
     if (handler == null) {
@@ -101,18 +117,26 @@ public final class Dispatcher implements RequestSink {
         request.version(),
         responder,
         0,
-        context -> handler.handle(request.body(), context, new ClientReply(responder)));
+        context -> handler.handle(request.body(), context, new ClientReply(responder, request)));
   }
 
   @Override
   public void dispatchAdmin(ClientCall.Admin request, Responder.Admin responder) {
+    ClientActivity activity = request.signals().activity();
+    Consumer<AdminFrame.Response> respond =
+        response -> {
+          if (response.errorCode() != WireError.NONE.code()) {
+            activity.onError(WireError.of(response.errorCode()), AdminFrame.NAME, "");
+          }
+          responder.respond(response);
+        };
     serve(
         request,
         AdminFrame.NAME,
         (short) 0,
         responder,
         0,
-        context -> new AdminFrames(table).handle(request.body(), context, responder::respond));
+        context -> new AdminFrames(table).handle(request.body(), context, respond));
   }
 
   private void serve(
@@ -234,23 +258,6 @@ public final class Dispatcher implements RequestSink {
     public void closeConnection(String reason) {
       LOG.warn("not responding to {} request from another broker: {}", decoded.api(), reason);
       completeWithoutResponse();
-    }
-  }
-
-  private record ClientReply(Responder responder) implements Reply<ApiMessage> {
-    @Override
-    public void send(ApiMessage response) {
-      responder.respond(response);
-    }
-
-    @Override
-    public void completeWithoutResponse() {
-      responder.completeWithoutResponse();
-    }
-
-    @Override
-    public void closeConnection(String reason) {
-      responder.closeConnection(reason);
     }
   }
 }

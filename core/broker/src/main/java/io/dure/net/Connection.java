@@ -1,6 +1,7 @@
 package io.dure.net;
 
 import io.dure.net.listener.IncomingHandshake;
+import io.dure.net.login.OutgoingLogin;
 import io.dure.net.login.Session;
 import io.dure.net.tls.TrustWatch;
 import io.dure.wire.PeerHello;
@@ -37,6 +38,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
   private final InboundFrames frames;
   private final SendQueue unsent;
   private final ResponseAccount responses;
+  private final ConnectionClient client;
   private final RequestPipeline requests;
   private final Departure departure;
   private final RemoteEnd remoteEnd;
@@ -86,7 +88,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
         .call(
             connection,
             () -> {
-              connection.remoteEnd.identify(connection.requests::setPrincipal, connection::reject);
+              connection.remoteEnd.identify(connection.client::setPrincipal, connection::reject);
               if (connection.closed) {
                 return;
               }
@@ -124,9 +126,11 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
         new InboundFrames(this.transport, sockets, this, ClientAdmission.firstLimits(accepted));
     this.admission = new ClientAdmission(accepted, remote.getAddress(), frames, () -> close(""));
     this.departure = new Departure(accepted.socket());
+    this.client = new ConnectionClient(remote, () -> sockets.loop().execute(() -> close("")));
     this.requests =
         new RequestPipeline(
             remote,
+            client,
             accepted.arrivedAt(),
             sockets,
             inbound,
@@ -300,7 +304,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
           frames.hold(frame);
       case RequestFrame.Decoded decoded -> {
         admission.countAsRequest(frame);
-        requests.start(decoded, frame, sink.get());
+        requests.start(decoded, frame, sink.get(), login.isEmpty() || !login.get().isFirst());
       }
       case RequestFrame.Admin admin -> {
         admission.countAsRequest(frame);
@@ -332,6 +336,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
     PeerHello.Response response = inbound.peers().onHello(hello, this);
     remoteEnd.sendHelloResponse(correlationId, response);
     if (response instanceof PeerHello.Response.Welcome) {
+      client.close();
       peer = Optional.of(new IncomingPeer(hello, unsent));
       admission.exempt(hello.forReplication());
       remoteEnd.watchBrokerCertificate();
@@ -509,13 +514,22 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
   private final class LoginHost implements ConnectionLogin.Host {
     @Override
     public boolean isCertifiedBroker() {
-      return remoteEnd.certifyBroker(requests::setPrincipal);
+      return remoteEnd.certifyBroker(client::setPrincipal);
     }
 
     @Override
-    public void onAuthenticated(Session session) {
-      requests.setPrincipal(session.principal());
+    public void onAuthenticated(Session session, String clientId) {
+      client.setPrincipal(session.principal());
       admission.liftPreAuthLimits();
+      if (!OutgoingLogin.isBroker(clientId)) {
+        inbound.sink().ifPresent(sink -> client.link(sink, clientId));
+      }
+    }
+
+    @Override
+    public void onFailed(Optional<String> user, String clientId) {
+      String principal = user.map(it -> "User:" + it).orElse("");
+      inbound.sink().ifPresent(sink -> sink.onFailedLogin(client.source(principal, clientId)));
     }
 
     @Override

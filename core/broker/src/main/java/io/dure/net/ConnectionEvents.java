@@ -1,5 +1,6 @@
 package io.dure.net;
 
+import io.dure.wire.ClientActivity;
 import io.dure.wire.ConnectionSignals;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
 
 /**
  * Callbacks for events on a client connection while its requests are being processed. Confined to
@@ -23,6 +25,7 @@ final class ConnectionEvents implements ConnectionSignals {
 
   private static final long EARLY_RESPONSE_INTERVAL_MS = 5_000;
 
+  private final Supplier<ClientActivity> activity;
   private final LongUnaryOperator pause;
   private final Runnable leave;
   private final Runnable resume;
@@ -47,11 +50,13 @@ final class ConnectionEvents implements ConnectionSignals {
    * @param onUnsequencedWrite implements {@link #onUnsequencedWrite}
    */
   ConnectionEvents(
+      Supplier<ClientActivity> activity,
       LongUnaryOperator pause,
       Runnable leave,
       Runnable resume,
       Consumer<Boolean> onUnsequencedWrite) {
     this.onUnsequencedWrite = onUnsequencedWrite;
+    this.activity = activity;
     this.pause = pause;
     this.leave = leave;
     this.resume = resume;
@@ -109,7 +114,14 @@ final class ConnectionEvents implements ConnectionSignals {
 
   @Override
   public long pause(long ms) {
-    return pause.applyAsLong(ms);
+    long addedMs = pause.applyAsLong(ms);
+    activity().onThrottled(addedMs);
+    return addedMs;
+  }
+
+  @Override
+  public ClientActivity activity() {
+    return activity.get();
   }
 
   @Override

@@ -30,7 +30,12 @@ final class ConnectionLogin {
      */
     boolean isCertifiedBroker();
 
-    void onAuthenticated(Session session);
+    void onAuthenticated(Session session, String clientId);
+
+    /**
+     * @param user empty unless the client has named an existing user
+     */
+    void onFailed(Optional<String> user, String clientId);
 
     /** Releases the memory of a frame that was passed to {@link #tryHandle}. */
     void free(ByteBuffer frame);
@@ -207,11 +212,12 @@ final class ConnectionLogin {
       case LoginStep.Complete(Session fresh, var response) -> {
         responses.add(response);
         session = Optional.of(fresh);
+        host.onAuthenticated(fresh, login.orElseThrow().clientId());
         login = Optional.empty();
-        host.onAuthenticated(fresh);
       }
       case LoginStep.Fail(var response, String reason) -> {
         busy = true;
+        login.ifPresent(it -> host.onFailed(it.existingUser(), it.clientId()));
         inbound.failedLogins().failedLogin(remote, reason);
         long delayMs = lastFrameMs + logins.settings().failureDelayMs() - inbound.nowMs();
         sockets

@@ -1,38 +1,17 @@
 package io.dure.net;
 
 import io.dure.base.Latencies;
+import io.dure.wire.RequestKind;
 import java.util.Arrays;
 import java.util.EnumMap;
-import java.util.Locale;
 import java.util.Map;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Counts the requests and bytes of an event loop's client connections since the broker started.
  * Confined to that loop. Peer connections are not counted.
  */
 public final class RequestMetrics {
-  /**
-   * Groups of APIs that are reported together, because there are too many APIs to monitor
-   * individually.
-   */
-  public enum Kind {
-    PRODUCE,
-    FETCH,
-    METADATA,
-    OFFSETS,
-    GROUP,
-    TRANSACTION,
-    ADMIN;
-
-    public String label() {
-      return name().toLowerCase(Locale.ROOT);
-    }
-  }
-
-  private static final Kind[] KIND_OF = kinds();
-
-  private final Latencies[] requests = new Latencies[Kind.values().length];
+  private final Latencies[] requests = new Latencies[RequestKind.values().length];
   private long inBytes;
   private long outBytes;
   private int connections;
@@ -43,53 +22,8 @@ public final class RequestMetrics {
     Arrays.setAll(requests, _ -> new Latencies());
   }
 
-  private static Kind[] kinds() {
-    int last = Arrays.stream(ApiKeys.values()).mapToInt(api -> api.id).max().orElse(0);
-    var kinds = new Kind[last + 1];
-    Arrays.fill(kinds, Kind.ADMIN);
-    for (ApiKeys api : ApiKeys.values()) {
-      kinds[api.id] = kindOf(api);
-    }
-    return kinds;
-  }
-
-  private static Kind kindOf(ApiKeys api) {
-    return switch (api) {
-      case PRODUCE -> Kind.PRODUCE;
-      case FETCH, SHARE_FETCH -> Kind.FETCH;
-      case METADATA, API_VERSIONS, FIND_COORDINATOR, DESCRIBE_CLUSTER, DESCRIBE_TOPIC_PARTITIONS ->
-          Kind.METADATA;
-      case LIST_OFFSETS,
-          OFFSET_COMMIT,
-          OFFSET_FETCH,
-          OFFSET_FOR_LEADER_EPOCH,
-          SHARE_ACKNOWLEDGE,
-          DESCRIBE_SHARE_GROUP_OFFSETS ->
-          Kind.OFFSETS;
-      case JOIN_GROUP,
-          SYNC_GROUP,
-          HEARTBEAT,
-          LEAVE_GROUP,
-          CONSUMER_GROUP_HEARTBEAT,
-          CONSUMER_GROUP_DESCRIBE,
-          STREAMS_GROUP_HEARTBEAT,
-          STREAMS_GROUP_DESCRIBE,
-          SHARE_GROUP_HEARTBEAT,
-          SHARE_GROUP_DESCRIBE ->
-          Kind.GROUP;
-      case INIT_PRODUCER_ID,
-          ADD_PARTITIONS_TO_TXN,
-          ADD_OFFSETS_TO_TXN,
-          TXN_OFFSET_COMMIT,
-          END_TXN,
-          WRITE_TXN_MARKERS ->
-          Kind.TRANSACTION;
-      default -> Kind.ADMIN;
-    };
-  }
-
   void onCompleted(short apiKey, long tookNs) {
-    requests[(apiKey < KIND_OF.length ? KIND_OF[apiKey] : Kind.ADMIN).ordinal()].record(tookNs);
+    requests[RequestKind.of(apiKey).ordinal()].record(tookNs);
   }
 
   void read(int bytes) {
@@ -132,9 +66,9 @@ public final class RequestMetrics {
    * Returns the time from the arrival of a request until its response is next to be sent. For a
    * fetch, this includes the time spent waiting for records.
    */
-  public Map<Kind, Latencies> requests() {
-    Map<Kind, Latencies> byKind = new EnumMap<>(Kind.class);
-    for (Kind kind : Kind.values()) {
+  public Map<RequestKind, Latencies> requests() {
+    Map<RequestKind, Latencies> byKind = new EnumMap<>(RequestKind.class);
+    for (RequestKind kind : RequestKind.values()) {
       byKind.put(kind, requests[kind.ordinal()]);
     }
     return byKind;

@@ -7,6 +7,7 @@ import io.dure.wire.ClientCall;
 import io.dure.wire.ClientSoftware;
 import io.dure.wire.Request;
 import io.dure.wire.RequestFrame;
+import io.dure.wire.RequestKind;
 import io.dure.wire.RequestSink;
 import io.dure.wire.ResponseFrame;
 import java.net.InetSocketAddress;
@@ -35,10 +36,7 @@ final class RequestPipeline {
   private final ConnectionPause pause;
   private final ConnectionEvents connectionEvents;
 
-  /** The client software reported in the connection's last ApiVersions request. */
-  private ClientSoftware software = ClientSoftware.UNKNOWN;
-
-  private String principal = Request.ANONYMOUS;
+  private final ConnectionClient client;
   private boolean closed;
 
   /**
@@ -48,6 +46,7 @@ final class RequestPipeline {
    */
   RequestPipeline(
       InetSocketAddress remote,
+      ConnectionClient client,
       Endpoint arrivedAt,
       SocketLoop sockets,
       InboundConnections inbound,
@@ -55,6 +54,7 @@ final class RequestPipeline {
       Departure departure,
       Runnable afterResponses) {
     this.remote = remote;
+    this.client = client;
     this.arrivedAt = arrivedAt;
     this.sockets = sockets;
     this.inbound = inbound;
@@ -63,6 +63,7 @@ final class RequestPipeline {
     this.pause = new ConnectionPause(sockets, inbound, afterResponses);
     this.connectionEvents =
         new ConnectionEvents(
+            client::activity,
             pause::extend,
             () -> responses.closeWhenSent(""),
             afterResponses,
@@ -71,11 +72,6 @@ final class RequestPipeline {
 
   SocketLoop sockets() {
     return sockets;
-  }
-
-  /** Sets the principal, in Kafka's notation, for subsequent requests. */
-  void setPrincipal(String sender) {
-    principal = sender;
   }
 
   boolean isEmpty() {
@@ -151,18 +147,27 @@ final class RequestPipeline {
     return request.heapBytes() > NetSettings.UNCOUNTED_DECODED_BYTES ? request.heapBytes() : 0;
   }
 
-  /** Passes a request to its handler. */
-  void start(RequestFrame.Decoded request, ByteBuffer frame, RequestSink sink) {
+  /**
+   * Passes a request to its handler.
+   *
+   * @param isIdentified false for the ApiVersions request that precedes a login
+   */
+  void start(
+      RequestFrame.Decoded request, ByteBuffer frame, RequestSink sink, boolean isIdentified) {
+    if (request.body() instanceof ApiVersionsRequestData apiVersions) {
+      ClientSoftware.of(apiVersions).ifPresent(client::setSoftware);
+    }
+    if (isIdentified) {
+      client.link(sink, request.clientId());
+    }
     ResponseSlot slot =
         add(
             request.api().id,
             request.version(),
             request.correlationId(),
-            frame.capacity(),
+            frame,
             decodedBytes(request));
-    if (request.body() instanceof ApiVersionsRequestData apiVersions) {
-      software = ClientSoftware.of(apiVersions).orElse(software);
-    } else if (request.body() instanceof ProduceRequestData produce && software.isJava()) {
+    if (request.body() instanceof ProduceRequestData produce && client.software().isJava()) {
       partitions.add(slot, produce);
     }
     if (request.isUnacknowledged()) {
@@ -176,8 +181,8 @@ final class RequestPipeline {
             request.clientId(),
             remote,
             arrivedAt,
-            principal,
-            software,
+            client.principal(),
+            client.software(),
             connectionEvents,
             sockets.loop(),
             frame.limit()),
@@ -185,28 +190,31 @@ final class RequestPipeline {
   }
 
   void start(RequestFrame.Admin request, ByteBuffer frame, RequestSink sink) {
+    client.link(sink, request.clientId());
     sink.dispatchAdmin(
         new ClientCall.Admin(
             request.body(),
             request.clientId(),
             remote,
             arrivedAt,
-            principal,
-            software,
+            client.principal(),
+            client.software(),
             connectionEvents,
             sockets.loop(),
             frame.limit()),
-        add(AdminFrame.API_KEY, (short) 0, request.correlationId(), frame.capacity(), 0));
+        add(AdminFrame.API_KEY, (short) 0, request.correlationId(), frame, 0));
   }
 
   /** Responds to an ApiVersions request of an unknown version using version 0, as Kafka does. */
   void start(RequestFrame.FutureApiVersions request, ByteBuffer frame) {
-    add(ApiKeys.API_VERSIONS.id, (short) 0, request.correlationId(), frame.capacity(), 0)
+    add(ApiKeys.API_VERSIONS.id, (short) 0, request.correlationId(), frame, 0)
         .respond(ApiVersionsResponseBuilder.unsupportedVersion());
   }
 
   private ResponseSlot add(
-      short apiKey, short version, int correlationId, int frameBytes, long decodedBytes) {
+      short apiKey, short version, int correlationId, ByteBuffer frame, long decodedBytes) {
+    client.activity().onRequest(RequestKind.of(apiKey), Integer.BYTES + frame.limit());
+    int frameBytes = frame.capacity();
     var slot =
         new ResponseSlot(
             this, apiKey, version, correlationId, frameBytes, decodedBytes, inbound.nowNs());
@@ -230,7 +238,10 @@ final class RequestPipeline {
       partitions.remove(done);
       sockets.traffic().onCompleted(done.apiKey(), nowNs - done.startNs());
       switch (done.outcome()) {
-        case ResponseSlot.Outcome.Frame(ResponseFrame frame) -> responses.add(frame);
+        case ResponseSlot.Outcome.Frame(ResponseFrame frame) -> {
+          client.activity().onResponse(frame.sizeBytes());
+          responses.add(frame);
+        }
         case ResponseSlot.Outcome.Pending _, ResponseSlot.Outcome.NoResponse _ -> {}
         case ResponseSlot.Outcome.Disconnect(String reason) -> responses.closeWhenSent(reason);
       }
@@ -271,6 +282,7 @@ final class RequestPipeline {
   void close() {
     closed = true;
     pause.close();
+    client.close();
     connectionEvents.end();
   }
 }

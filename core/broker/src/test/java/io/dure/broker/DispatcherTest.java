@@ -9,10 +9,12 @@ import io.dure.broker.operation.Permission;
 import io.dure.broker.security.AccessLog;
 import io.dure.broker.security.Authorization;
 import io.dure.broker.security.DeniedOperation;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.Access;
 import io.dure.metadata.MetadataRecord;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.RequestCodec;
+import io.dure.runtime.clients.ClientTable;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.Authorizer;
@@ -74,7 +76,11 @@ class DispatcherTest {
               reply.send(new ProduceResponseData());
             });
     return new Dispatcher(
-        table, new Authorization(authorizer, cluster, log), cluster.quotas(), _ -> true);
+        table,
+        new Authorization(authorizer, cluster, log),
+        cluster.quotas(),
+        new ClientTable(MemoryBudget.unlimited(), cluster::nowMs),
+        _ -> true);
   }
 
   private final class RecordingResponder implements Responder.Admin {

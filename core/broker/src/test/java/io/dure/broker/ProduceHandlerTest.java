@@ -13,7 +13,8 @@ import io.dure.broker.request.RequestContext;
 import io.dure.log.format.RawBatches;
 import io.dure.memory.MemoryBudget;
 import io.dure.metadata.MetadataRecord;
-import io.dure.runtime.host.ProducerActivity;
+import io.dure.runtime.clients.ClientQueries;
+import io.dure.runtime.clients.ClientTable;
 import io.dure.wire.WireError;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -40,7 +41,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ProduceHandlerTest {
   private final FakeCluster cluster = new FakeCluster();
   private final FakePartitions partitions = new FakePartitions();
-  private final ProducerActivity activity = new ProducerActivity();
+  private final ClientTable clients = new ClientTable(MemoryBudget.unlimited(), cluster::nowMs);
+  private final ClientQueries activity = new ClientQueries(clients, cluster::wallMs);
   private final MemoryBudget growth = new MemoryBudget(100_000);
   private TopicId topic = TopicId.ZERO;
 
@@ -62,7 +64,7 @@ class ProduceHandlerTest {
             partitions,
             BrokerParts.SETTINGS,
             BrokerParts.closedVerifier(),
-            activity,
+            clients,
             new ValidationThreads(Runnable::run, Runnable::run, () -> 0, growth))
         .handle(request, context, reply);
     cluster.loop.turn();
@@ -134,10 +136,10 @@ class ProduceHandlerTest {
   @Test
   void onlyCommittedBatchesCountForTheirProducer() {
     send(produce(13, 1, batch()), 13);
-    assertThat(activity.of(topic, cluster.nowMs(), 0)).isEmpty();
+    assertThat(activity.producersOf(topic)).isEmpty();
 
     send(produce(13, 0, batch()), 13);
-    assertThat(activity.of(topic, cluster.nowMs(), 0))
+    assertThat(activity.producersOf(topic))
         .map(it -> it.clientId() + " " + it.host() + " " + it.records())
         .containsExactly("test 127.0.0.1 1");
   }

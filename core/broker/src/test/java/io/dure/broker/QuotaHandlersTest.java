@@ -15,8 +15,9 @@ import io.dure.broker.topic.CreatePartitionsApi;
 import io.dure.broker.topic.CreateTopicsApi;
 import io.dure.broker.topic.DeleteTopicsApi;
 import io.dure.broker.topic.TopicCreation;
+import io.dure.memory.MemoryBudget;
 import io.dure.memory.MemoryBudgets;
-import io.dure.runtime.host.ProducerActivity;
+import io.dure.runtime.clients.ClientTable;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Set;
@@ -69,7 +70,7 @@ class QuotaHandlersTest {
             partitions,
             BrokerParts.SETTINGS,
             BrokerParts.closedVerifier(),
-            new ProducerActivity(),
+            new ClientTable(MemoryBudget.unlimited(), cluster::nowMs),
             BrokerParts.DIRECT_VALIDATION);
     cluster.limit(QuotaKind.PRODUCE, 10);
 

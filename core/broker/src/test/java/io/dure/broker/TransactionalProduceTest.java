@@ -9,7 +9,8 @@ import io.dure.broker.produce.ProduceHandler;
 import io.dure.broker.request.FakeReply;
 import io.dure.broker.request.Ids;
 import io.dure.log.producer.VerificationGuard;
-import io.dure.runtime.host.ProducerActivity;
+import io.dure.memory.MemoryBudget;
+import io.dure.runtime.clients.ClientTable;
 import io.dure.runtime.loop.Loop;
 import io.dure.txn.NamedPartition;
 import io.dure.wire.WireError;
@@ -115,7 +116,7 @@ class TransactionalProduceTest {
             partitions,
             BrokerParts.SETTINGS,
             verifier,
-            new ProducerActivity(),
+            new ClientTable(MemoryBudget.unlimited(), cluster::nowMs),
             BrokerParts.DIRECT_VALIDATION)
         .handle(request, cluster.request(version), reply);
     cluster.loop.turn();
@@ -278,7 +279,7 @@ class TransactionalProduceTest {
             partitions,
             BrokerParts.SETTINGS,
             verifier,
-            new ProducerActivity(),
+            new ClientTable(MemoryBudget.unlimited(), cluster::nowMs),
             BrokerParts.DIRECT_VALIDATION);
     partitions.pendingMarkerAttempts.put(new PartitionId(topic, 0), 1);
     var first = new FakeReply<ProduceResponseData>(ApiKeys.PRODUCE, 12);

@@ -2,6 +2,7 @@ package io.dure.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.wire.ClientActivity;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -10,7 +11,7 @@ class ConnectionEventsTest {
   private static final int TEN_SECONDS = 10_000;
 
   private final ConnectionEvents connectionEvents =
-      new ConnectionEvents(_ -> 0, () -> {}, () -> {}, _ -> {});
+      new ConnectionEvents(() -> ClientActivity.NONE, _ -> 0, () -> {}, () -> {}, _ -> {});
   private int early;
 
   /** Sends a fetch followed by another request, and returns whether the fetch completed early. */
@@ -25,7 +26,9 @@ class ConnectionEventsTest {
   @Test
   void heldConnectionResumesOnlyWhenReleased() {
     var resumes = new AtomicInteger();
-    var events = new ConnectionEvents(_ -> 0, () -> {}, resumes::incrementAndGet, _ -> {});
+    var events =
+        new ConnectionEvents(
+            () -> ClientActivity.NONE, _ -> 0, () -> {}, resumes::incrementAndGet, _ -> {});
 
     Runnable release = events.holdLaterRequests();
     events.setBacklogged(false);

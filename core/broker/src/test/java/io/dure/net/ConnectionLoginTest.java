@@ -106,7 +106,10 @@ class ConnectionLoginTest {
     }
 
     @Override
-    public void onAuthenticated(Session session) {}
+    public void onAuthenticated(Session session, String clientId) {}
+
+    @Override
+    public void onFailed(Optional<String> user, String clientId) {}
 
     @Override
     public void free(ByteBuffer frame) {

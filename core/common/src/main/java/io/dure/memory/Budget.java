@@ -30,17 +30,19 @@ public enum Budget {
 
   /** Records that the console reads and decodes. */
   CONSOLE(3, false, "Read fewer records in the console at a time"),
+  /** The table of clients. */
+  CLIENTS(0.8, false, "Use fewer client IDs"),
   /** Topics, configurations, ACLs, users and quotas. */
   METADATA(12, true, "Delete unused topics, configurations, ACLs, users or quotas");
 
-  final int percent;
+  final double percent;
 
   /** Whether the budget holds long-lived state, as opposed to buffers that are soon released. */
   final boolean isState;
 
   private final String advice;
 
-  Budget(int percent, boolean isState, String advice) {
+  Budget(double percent, boolean isState, String advice) {
     this.percent = percent;
     this.isState = isState;
     this.advice = advice;

@@ -21,7 +21,7 @@ public final class MemoryBudgets {
       long heapBytes, Map<Budget, Long> limits, BiConsumer<Budget, String> onExhausted) {
     this.heapBytes = heapBytes;
     for (Budget each : Budget.values()) {
-      long limit = limits.getOrDefault(each, heapBytes / 100 * each.percent);
+      long limit = limits.getOrDefault(each, (long) (Math.floorDiv(heapBytes, 100) * each.percent));
       budgets.put(
           each,
           new MemoryBudget(limit, each.isState ? state : null, it -> onExhausted.accept(each, it)));

@@ -35,6 +35,11 @@ public interface ConnectionSignals {
    */
   void whenClosed(String name, Runnable then);
 
+  /** Returns the counters of the client that sent the connection's latest request. */
+  default ClientActivity activity() {
+    return ClientActivity.NONE;
+  }
+
   /** Raises the time for which the connection may be idle to at least {@code ms}. */
   default void allowIdle(long ms) {}
 

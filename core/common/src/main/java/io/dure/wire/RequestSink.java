@@ -26,6 +26,17 @@ public interface RequestSink {
    */
   Set<ApiKeys> served();
 
+  /**
+   * Adds a connection to the table of clients.
+   *
+   * @param disconnect closes the connection; called on any thread
+   */
+  default ClientActivity onConnected(ClientActivity.Source source, Runnable disconnect) {
+    return ClientActivity.NONE;
+  }
+
+  default void onFailedLogin(ClientActivity.Source source) {}
+
   /** Returns whether the disk has time for a produce request now, and counts the request if so. */
   default boolean tryAdmitWrite(int sizeBytes) {
     return true;

@@ -29,6 +29,11 @@ public sealed interface ResponseFrame {
     private static final long serialVersionUID = 1L;
   }
 
+  /** Returns the size of a frame of which nothing has been sent. */
+  default long sizeBytes() {
+    return this instanceof Mixed mixed ? mixed.send().size() : ((Bytes) this).bytes().remaining();
+  }
+
   static ResponseFrame encode(ApiKeys api, short version, int correlationId, ApiMessage body) {
     return encode(api, version, correlationId, body, Long.MAX_VALUE);
   }

@@ -45,7 +45,7 @@ class MemoryBudgetTest {
   @EnumSource(Budget.class)
   void budgetIsDocumentedWithItsPercentage(Budget budget) throws IOException {
     assertThat(Files.readString(Repository.file("docs/reference/limits.md")))
-        .contains("| `%s` | %d %% |".formatted(budget.label(), budget.percent));
+        .contains("| `%s` | %s %% |".formatted(budget.label(), budget.percent).replace(".0 ", " "));
   }
 
   @Test

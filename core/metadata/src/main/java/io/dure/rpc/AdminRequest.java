@@ -15,6 +15,7 @@ import java.util.Optional;
  */
 public sealed interface AdminRequest<R> extends TypedRequest<R>
     permits BackupAdminRequest,
+        ClientAdminRequest,
         MirrorAdminRequest,
         TeamAdminRequest,
         RegistryRequest,
@@ -44,6 +45,7 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
       case RegistryRequest<?> it -> it instanceof RegistryRequest.ReadRegistry;
       case RedriveRecords _,
           GiveUpRecords _,
+          ClientAdminRequest.DisconnectClients _,
           RemedyRecord _,
           RestoreTopic _,
           PurgeTopic _,

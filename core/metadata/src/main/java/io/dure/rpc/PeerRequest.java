@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The requests that only nodes send to each other. Their IDs are below 100 or above 199. ID 9 is
@@ -41,6 +42,22 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
   @Id(71)
   record ReadAuditFile(AdminRequest.ReadAuditLog query)
       implements PeerRequest<AdminRequest.ReadAuditLog.Response> {}
+
+  /**
+   * Requests the part of the result that is in the node's own table of clients.
+   *
+   * @param principals the users whose rows may be listed; empty for all
+   */
+  @Id(240)
+  record ListLocalClients(ClientAdminRequest.ListClients query, Optional<Set<String>> principals)
+      implements PeerRequest<ClientAdminRequest.ListClients.Response> {}
+
+  /**
+   * @param spared the address and port of the connection that sent the admin request
+   */
+  @Id(241)
+  record DisconnectLocalClients(ClientAdminRequest.Selection selection, String spared)
+      implements PeerRequest<ClientAdminRequest.DisconnectClients.Response> {}
 
   /** Requests the epochs that the node's replicas have adopted. */
   @Id(2)

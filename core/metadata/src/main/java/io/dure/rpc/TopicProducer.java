@@ -1,5 +1,6 @@
 package io.dure.rpc;
 
+import io.dure.codec.Tag;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -11,7 +12,9 @@ import java.util.Map;
  *
  * @param principal the user in Kafka's notation
  * @param host the client's IP address; empty for a console without login
- * @param lastWriteMs milliseconds since the Unix epoch
+ * @param lastWriteMs the last attempt, in milliseconds since the Unix epoch
+ * @param rejected the number of rejected batches
+ * @param error the error of a recently rejected batch, or empty
  */
 public record TopicProducer(
     String clientId,
@@ -20,12 +23,27 @@ public record TopicProducer(
     long records,
     double recordsPerSecond,
     long bytesPerSecond,
-    long lastWriteMs) {
+    long lastWriteMs,
+    @Tag(0) long rejected,
+    @Tag(1) String error) {
   /** Orders the busiest producers first, and idle ones by their last write. */
   public static final Comparator<TopicProducer> BUSIEST_FIRST =
       Comparator.comparingLong(TopicProducer::bytesPerSecond)
           .thenComparingLong(TopicProducer::lastWriteMs)
           .reversed();
+
+  public static TopicProducer of(ClientStatus.Key client, ClientStatus.Use writes) {
+    return new TopicProducer(
+        client.isOther() ? "(other)" : client.clientId(),
+        client.principal(),
+        client.isOther() ? "-" : client.host(),
+        writes.records().total(),
+        writes.records().perSecond(),
+        (long) writes.bytes().perSecond(),
+        Math.max(writes.lastMs(), writes.lastErrorMs()),
+        writes.rejected(),
+        writes.lastError());
+  }
 
   /** Combines the reports of several brokers into one entry for each client, busiest first. */
   public static List<TopicProducer> merge(Collection<TopicProducer> reports) {
@@ -43,6 +61,8 @@ public record TopicProducer(
         records + other.records,
         recordsPerSecond + other.recordsPerSecond,
         bytesPerSecond + other.bytesPerSecond,
-        Math.max(lastWriteMs, other.lastWriteMs));
+        Math.max(lastWriteMs, other.lastWriteMs),
+        rejected + other.rejected,
+        error.isEmpty() ? other.error : error);
   }
 }

@@ -25,6 +25,7 @@ import io.dure.net.tls.Tls;
 import io.dure.rpc.Denial;
 import io.dure.rpc.TypedRequest;
 import io.dure.runtime.Node;
+import io.dure.runtime.clients.ClientQueries;
 import io.dure.runtime.loop.EventLoop;
 import io.dure.runtime.loop.Flusher;
 import io.dure.runtime.metadata.MetadataStatus;
@@ -260,7 +261,7 @@ public final class InProcessNodeView implements LocalNode {
         partitions.replicas(),
         partitions.traffic().records(),
         partitions.traffic().appendedBytes(),
-        partitions.rejected(),
+        clients().map(it -> it.table().rejectedBatches()).orElse(0L),
         partitions.traffic().fetchedBytes(),
         new NodeMetrics.Scrub(
             partitions.scrub().readBytes(),
@@ -276,6 +277,10 @@ public final class InProcessNodeView implements LocalNode {
         peerBytes(),
         node.get().map(here -> here.withdrawal().count()).orElse(0L),
         droppedLogLines.getAsLong());
+  }
+
+  private Optional<ClientQueries> clients() {
+    return handlers.get().map(it -> it.clientRequests().clients());
   }
 
   private static Map<String, Latencies> byName(RequestMetrics requestMetrics) {

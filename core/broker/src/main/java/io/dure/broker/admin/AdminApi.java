@@ -2,7 +2,6 @@ package io.dure.broker.admin;
 
 import static io.dure.broker.operation.Permission.ADMINISTRATOR;
 import static io.dure.broker.operation.Permission.cluster;
-import static io.dure.broker.operation.Permission.topic;
 import static io.dure.security.AclOperation.DESCRIBE;
 
 import io.dure.broker.operation.AdminHandler;
@@ -24,7 +23,6 @@ import io.dure.rpc.AdminRequest.DescribeReplicas;
 import io.dure.rpc.AdminRequest.DropAuthority;
 import io.dure.rpc.AdminRequest.GiveUpRecords;
 import io.dure.rpc.AdminRequest.ListJoinTokens;
-import io.dure.rpc.AdminRequest.ListTopicProducers;
 import io.dure.rpc.AdminRequest.NodeRequest;
 import io.dure.rpc.AdminRequest.RevokeJoinToken;
 import io.dure.rpc.AdminRequest.UseAuthority;
@@ -63,7 +61,6 @@ public record AdminApi(
     table
         .read(DescribeNode.class, cluster(DESCRIBE), this::status)
         .read(DescribeReplicas.class, cluster(DESCRIBE), this::forward)
-        .read(ListTopicProducers.class, cluster(DESCRIBE).and(topic(DESCRIBE)), this::producers)
         .read(
             DescribeBalance.class,
             cluster(DESCRIBE),
@@ -172,15 +169,6 @@ public record AdminApi(
                 .map(reason -> new Denial(WireError.INVALID_REQUEST, reason))
                 .ifPresentOrElse(rejected, () -> done.accept(response));
     forward(request, context, onResponse, rejected);
-  }
-
-  private void producers(
-      ListTopicProducers request,
-      RequestContext context,
-      Consumer<ListTopicProducers.Response> done,
-      Consumer<Denial> rejected) {
-    Denial.of(context.access(), DESCRIBE, ResourceType.TOPIC, request.topic())
-        .ifPresentOrElse(rejected, () -> forward(request, context, done, rejected));
   }
 
   private static <R> Consumer<Optional<R>> orTimeout(

@@ -12,17 +12,13 @@ import io.dure.rpc.AdminRequest.DescribeBalance;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.AdminRequest.DescribeReplicas;
 import io.dure.rpc.AdminRequest.GiveUpRecords;
-import io.dure.rpc.AdminRequest.ListTopicProducers;
 import io.dure.rpc.AdminRequest.NodeRequest;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.NodeStatus;
 import io.dure.rpc.ReplicaReport;
-import io.dure.rpc.TopicProducer;
-import io.dure.runtime.host.ProducerActivity;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.peer.RequestHandlers;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -38,7 +34,6 @@ public final class ClusterReports {
   private final Supplier<NodeStatus> status;
   private final Executor home;
   private final Executor blocking;
-  private final ProducerActivity producers = new ProducerActivity();
   private final RequestHandlers local = new RequestHandlers();
 
   /**
@@ -69,10 +64,6 @@ public final class ClusterReports {
         DescribeReplicas.class,
         (request, respond) -> home.execute(() -> describe(request, respond)));
     handlers.register(GiveUpRecords.class, this::giveUp);
-    handlers.register(
-        ListTopicProducers.class,
-        (request, respond) ->
-            blocking.execute(() -> respond.accept(Optional.of(producersOf(request.topic())))));
   }
 
   /** Sends a request to its target node. {@code done} runs on the context's loop. */
@@ -92,22 +83,6 @@ public final class ClusterReports {
   void balance(Executor caller, Consumer<Optional<BalanceReport>> done) {
     long deadlineMs = cluster.nowMs() + ControllerForwarder.MIN_WAIT_MS;
     cluster.requests().requestController(new DescribeBalance(), deadlineMs, caller, done);
-  }
-
-  /** Returns the table in which the produce path counts the clients' writes. */
-  public ProducerActivity producers() {
-    return producers;
-  }
-
-  private ListTopicProducers.Response producersOf(String name) {
-    List<TopicProducer> all =
-        cluster
-            .image()
-            .topic(name)
-            .map(topic -> producers.of(topic.id(), cluster.nowMs(), cluster.wallMs()))
-            .orElse(List.of());
-    int max = ListTopicProducers.MAX_PRODUCERS;
-    return new ListTopicProducers.Response(all.stream().limit(max).toList(), all.size() > max);
   }
 
   private void giveUp(GiveUpRecords request, Consumer<Optional<GiveUpRecords.Response>> respond) {

@@ -3,7 +3,6 @@ package io.dure.broker.fetch;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.Rng;
-import io.dure.base.TopicId;
 import io.dure.broker.request.Allowance;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
@@ -14,11 +13,13 @@ import io.dure.broker.request.RequestContext;
 import io.dure.broker.request.TopicAccess;
 import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.BrokerImage;
+import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.security.AclOperation;
+import io.dure.wire.ClientActivity;
 import io.dure.wire.WireError;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +31,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
@@ -89,8 +91,10 @@ public final class FetchHandler implements Handler<FetchRequestData, FetchRespon
           }
         };
     switch (plan) {
-      case FetchPlan.Rejected(WireError error) ->
-          reply.send(new FetchResponseData().setErrorCode(error.code()));
+      case FetchPlan.Rejected(WireError error) -> {
+        context.signals().activity().onError(error, ApiKeys.FETCH.name, "");
+        reply.send(new FetchResponseData().setErrorCode(error.code()));
+      }
       case FetchPlan.Sessionless(List<FetchItem> items) -> read(request, context, items, done);
       case FetchPlan.Full(FetchSession session) -> read(request, context, session.items(), done);
       case FetchPlan.Incremental(FetchSession session, int _) ->
@@ -107,7 +111,7 @@ public final class FetchHandler implements Handler<FetchRequestData, FetchRespon
     Allowance allowance = context.allowance();
     boolean sent = !allowance.isLimited() || allowance.tryCountFetch(recordBytes(found));
     if (sent) {
-      found.forEach(this::count);
+      count(found, context.signals().activity());
     }
     FetchResponseData response =
         sent
@@ -117,14 +121,41 @@ public final class FetchHandler implements Handler<FetchRequestData, FetchRespon
     return response.setThrottleTimeMs(allowance.waitMs());
   }
 
-  private void count(FetchItem.Key key, PartitionData data) {
-    int bytes = FetchResponse.recordsSize(data);
-    if (bytes > 0) {
-      Optional<TopicId> topic =
-          key.topic().isEmpty()
-              ? Optional.of(Ids.topic(key.topicId()))
-              : cluster.image().topic(key.topic()).map(TopicImage::id);
-      topic.ifPresent(it -> partitions.countFetched(new PartitionId(it, key.partition()), bytes));
+  /** Counts the traffic of each partition, and the client's once for each run of a topic. */
+  private void count(Map<FetchItem.Key, PartitionData> found, ClientActivity client) {
+    FetchItem.Key previous = null;
+    Optional<TopicImage> topic = Optional.empty();
+    long readBytes = -1; // until a partition of the topic has succeeded
+    for (var entry : found.entrySet()) {
+      FetchItem.Key key = entry.getKey();
+      if (previous == null || !key.isOfSameTopic(previous)) {
+        countRead(topic, readBytes, client);
+        ClusterImage image = cluster.image();
+        topic =
+            key.topic().isEmpty()
+                ? image.topic(Ids.topic(key.topicId()))
+                : image.topic(key.topic());
+        readBytes = -1;
+        previous = key;
+      }
+      short error = entry.getValue().errorCode();
+      if (error != WireError.NONE.code()) {
+        String name = topic.isPresent() ? topic.get().name() : key.topic();
+        client.onError(WireError.of(error), ApiKeys.FETCH.name, name);
+        continue;
+      }
+      int bytes = FetchResponse.recordsSize(entry.getValue());
+      readBytes = Math.max(0, readBytes) + bytes;
+      if (bytes > 0 && topic.isPresent()) {
+        partitions.countFetched(new PartitionId(topic.get().id(), key.partition()), bytes);
+      }
+    }
+    countRead(topic, readBytes, client);
+  }
+
+  private static void countRead(Optional<TopicImage> topic, long bytes, ClientActivity client) {
+    if (bytes >= 0 && topic.isPresent()) {
+      client.onRead(topic.get().id(), bytes);
     }
   }
 

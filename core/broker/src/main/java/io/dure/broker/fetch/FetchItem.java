@@ -14,5 +14,9 @@ record FetchItem(Key key, long offset, int maxBytes, int leaderEpoch, int lastFe
    * The topic and partition as specified in the request. Versions up to 12 use the topic name and a
    * zero ID; version 13 and later use the topic ID and an empty name.
    */
-  record Key(String topic, Uuid topicId, int partition) {}
+  record Key(String topic, Uuid topicId, int partition) {
+    boolean isOfSameTopic(Key other) {
+      return topicId.equals(other.topicId) && topic.equals(other.topic);
+    }
+  }
 }

@@ -10,6 +10,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.Leadership;
+import io.dure.wire.ClientActivity;
 import io.dure.wire.ConnectionSignals;
 import io.dure.wire.WireError;
 import java.util.Optional;
@@ -40,6 +41,7 @@ final class PendingProduce {
   private final ClusterImage image;
   private final LeaderHints hints;
   private final Allowance allowance;
+  private final ClientActivity activity;
   private final Reply<ProduceResponseData> reply;
   private final Cluster cluster;
   private final ConnectionSignals signals;
@@ -51,6 +53,7 @@ final class PendingProduce {
   PendingProduce(
       ProduceRequestData request,
       RequestContext context,
+      ClientActivity activity,
       Cluster cluster,
       ClusterImage image,
       Reply<ProduceResponseData> reply) {
@@ -59,13 +62,18 @@ final class PendingProduce {
     this.image = image;
     this.hints = new LeaderHints(cluster, image, context.arrivedAt());
     this.allowance = context.allowance();
+    this.activity = activity;
     this.reply = reply;
     this.cluster = cluster;
     this.signals = context.signals();
   }
 
-  /** Adds a partition of the request to the response. */
-  Slot slot(TopicProduceData topic, PartitionProduceData data) {
+  /**
+   * Adds a partition of the request to the response.
+   *
+   * @param known empty if the topic does not exist
+   */
+  Slot slot(TopicProduceData topic, Optional<TopicImage> known, PartitionProduceData data) {
     TopicProduceResponse of = response.responses().find(topic.name(), topic.topicId());
     if (of == null) {
       of = new TopicProduceResponse().setName(topic.name()).setTopicId(topic.topicId());
@@ -74,7 +82,7 @@ final class PendingProduce {
     var into = new PartitionProduceResponse().setIndex(data.index()).setBaseOffset(-1);
     of.partitionResponses().add(into);
     inFlight++;
-    return new Slot(topic, into);
+    return new Slot(topic, known, into);
   }
 
   private String nameOf(TopicProduceData topic) {
@@ -121,17 +129,22 @@ final class PendingProduce {
   final class Slot {
     private final TopicProduceData topic;
     private final PartitionProduceResponse into;
-    private Runnable onCommit = () -> {};
+    private final Optional<TopicImage> known;
+    private int records;
+    private int bytes;
     private Runnable onResult = () -> {};
 
-    private Slot(TopicProduceData topic, PartitionProduceResponse into) {
+    private Slot(
+        TopicProduceData topic, Optional<TopicImage> known, PartitionProduceResponse into) {
+      this.known = known;
       this.topic = topic;
       this.into = into;
     }
 
-    /** Sets the action to run if the batch is committed. */
-    void onCommit(Runnable action) {
-      onCommit = action;
+    /** Sets what counts for the client if the batch is committed. */
+    void setSize(int batchRecords, int batchBytes) {
+      records = batchRecords;
+      bytes = batchBytes;
     }
 
     /** Sets the action to run when the batch is committed or rejected. */
@@ -145,7 +158,7 @@ final class PendingProduce {
           into.setBaseOffset(c.baseOffset())
               .setLogAppendTimeMs(c.appendTimeMs())
               .setLogStartOffset(c.logStart());
-          onCommit.run();
+          activity.onBatchCommitted(known.orElseThrow().id(), records, bytes);
           onResult.run();
           finishOne();
         }
@@ -175,6 +188,8 @@ final class PendingProduce {
     }
 
     void rejected(WireError error, String reason, Optional<Leadership> leadership) {
+      activity.onBatchRejected(
+          known.map(TopicImage::id), known.map(TopicImage::name).orElse(topic.name()), error);
       into.setErrorCode(error.code());
       if (!reason.isEmpty()) {
         into.setErrorMessage(reason);

@@ -15,12 +15,13 @@ import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicOwner.Action;
-import io.dure.runtime.host.ProducerActivity;
+import io.dure.runtime.clients.ClientTable;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.txn.NamedPartition;
+import io.dure.wire.ClientActivity;
 import io.dure.wire.WireError;
 import io.dure.wire.WireRecords;
 import java.nio.ByteBuffer;
@@ -54,7 +55,7 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
   private final Partitions partitions;
   private final BrokerSettings settings;
   private final TransactionVerifier verifier;
-  private final ProducerActivity activity;
+  private final ClientTable clients;
   private final ValidationThreads threads;
   private final Queue<Decompressor> spareDecompressors = new ConcurrentLinkedQueue<>();
 
@@ -73,13 +74,13 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
       Partitions partitions,
       BrokerSettings settings,
       TransactionVerifier verifier,
-      ProducerActivity activity,
+      ClientTable clients,
       ValidationThreads threads) {
     this.cluster = cluster;
     this.partitions = partitions;
     this.settings = settings;
     this.verifier = verifier;
-    this.activity = activity;
+    this.clients = clients;
     this.threads = threads;
   }
 
@@ -116,7 +117,7 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
   private void produce(
       ProduceRequestData request, RequestContext context, Reply<ProduceResponseData> reply) {
     ClusterImage image = cluster.image();
-    var round = new PendingProduce(request, context, cluster, image, reply);
+    var round = new PendingProduce(request, context, activityOf(context), cluster, image, reply);
     boolean mayUseId = mayUseTransactionalId(request, context.access());
     String transactionalId = Optional.ofNullable(request.transactionalId()).orElse("");
     var appends =
@@ -132,7 +133,7 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
               ? rejection(request, topicData, topic, context)
               : Optional.of(WireError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
       for (PartitionProduceData data : topicData.partitionData()) {
-        PendingProduce.Slot slot = round.slot(topicData, data);
+        PendingProduce.Slot slot = round.slot(topicData, topic, data);
         if (rejection.isPresent()) {
           slot.rejected(rejection.get(), "", Optional.empty());
         } else {
@@ -142,6 +143,19 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
     }
     appends.finishOne();
     round.allStarted();
+  }
+
+  private ClientActivity activityOf(RequestContext context) {
+    ClientActivity ofConnection = context.signals().activity();
+    return ofConnection.equals(ClientActivity.NONE)
+        ? clients.withoutConnection(
+            new ClientActivity.Source(
+                context.principal(),
+                context.clientId(),
+                context.software(),
+                context.clientHost(),
+                0))
+        : ofConnection;
   }
 
   /**
@@ -296,12 +310,7 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
     }
 
     void append(TopicImage topic, int index, ByteBuffer batch, PendingProduce.Slot slot) {
-      int records = BatchFormat.count(batch, batch.position());
-      int bytes = batch.remaining();
-      var client =
-          new ProducerActivity.Client(
-              context.clientId(), context.principal(), context.clientHost());
-      slot.onCommit(() -> activity.count(topic.id(), client, records, bytes, cluster.nowMs()));
+      slot.setSize(BatchFormat.count(batch, batch.position()), batch.remaining());
       var partition = new PartitionId(topic.id(), index);
       if (BatchValidator.isTransactional(batch)) {
         transactional.add(partition, new NamedPartition(topic.storageName(), index), batch, slot);

@@ -51,6 +51,7 @@ public final class IncomingLogin {
   private final Logins logins;
   private final Optional<Session> before;
   private State state;
+  private String clientId = "";
 
   /**
    * @param before the session being renewed; empty for the initial authentication
@@ -59,6 +60,18 @@ public final class IncomingLogin {
     this.logins = logins;
     this.before = before;
     this.state = new State.Handshake(before.isPresent());
+  }
+
+  /** Returns the client ID of the SaslHandshake request. */
+  public String clientId() {
+    return clientId;
+  }
+
+  /** Returns the user that the client has named, if it exists. */
+  public Optional<String> existingUser() {
+    return state instanceof State.Tokens tokens
+        ? tokens.exchange().existingUser()
+        : Optional.empty();
   }
 
   /** Handles the next frame, excluding its length prefix. */
@@ -121,6 +134,7 @@ public final class IncomingLogin {
   }
 
   private LoginStep onHandshake(RequestFrame.Decoded request, String requested) {
+    clientId = request.clientId();
     Optional<Mechanism> mechanism =
         Mechanism.find(requested).filter(logins.settings().mechanisms()::contains);
     WireError error = mechanism.isPresent() ? WireError.NONE : WireError.UNSUPPORTED_SASL_MECHANISM;

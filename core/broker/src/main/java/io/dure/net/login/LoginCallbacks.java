@@ -1,5 +1,6 @@
 package io.dure.net.login;
 
+import java.util.Optional;
 import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 
 /**
@@ -15,4 +16,9 @@ interface LoginCallbacks extends AuthenticateCallbackHandler {
 
   /** Returns the reason for the failure, for logging. It contains no potentially secret data. */
   String failure();
+
+  /** Returns the user that the client has named, if it exists. Another name may be a password. */
+  default Optional<String> existingUser() {
+    return Optional.empty();
+  }
 }

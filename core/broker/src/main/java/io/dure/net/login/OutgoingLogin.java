@@ -45,7 +45,7 @@ public final class OutgoingLogin {
     this.request = login.begin();
   }
 
-  static boolean isBroker(String clientId) {
+  public static boolean isBroker(String clientId) {
     return clientId.equals(CLIENT_ID);
   }
 

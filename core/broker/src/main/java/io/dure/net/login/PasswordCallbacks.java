@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.NameCallback;
 import javax.security.auth.callback.UnsupportedCallbackException;
@@ -66,6 +67,11 @@ final class PasswordCallbacks implements LoginCallbacks {
       }
       default -> throw new UnsupportedCallbackException(callback);
     }
+  }
+
+  @Override
+  public Optional<String> existingUser() {
+    return Optional.of(user).filter(passwords::has);
   }
 
   @Override

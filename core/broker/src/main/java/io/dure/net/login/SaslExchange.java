@@ -68,6 +68,10 @@ final class SaslExchange {
     this.clock = clock;
   }
 
+  Optional<String> existingUser() {
+    return callbacks.existingUser();
+  }
+
   /** Evaluates a token from a SaslAuthenticate request. */
   LoginStep.Outcome onToken(byte[] token, RequestFrame.Decoded request) {
     return switch (evaluate(token)) {

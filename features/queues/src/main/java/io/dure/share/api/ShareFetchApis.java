@@ -5,6 +5,7 @@ import static io.dure.broker.operation.Permission.topic;
 import static io.dure.security.AclOperation.READ;
 
 import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
 import io.dure.broker.operation.Operations;
 import io.dure.broker.request.Allowance;
 import io.dure.broker.request.BrokerSettings;
@@ -170,11 +171,26 @@ public final class ShareFetchApis {
           .results()
           .forEach((id, result) ->
               result.records.ifPresent(_ -> countFetched.accept(id, result.recordBytes())));
+      countReads(request);
     } else {
       results.forEach(PartitionResult::abandonRecords);
     }
     endIfFinal(data.shareSessionEpoch(), request);
     return new ShareResponses(cluster, request).fetch();
+  }
+
+  /** Also counts the topics without records, which the response omits. */
+  private static void countReads(SessionRequest request) {
+    TopicId counted = null;
+    for (PartitionId partition : request.session().partitions()) {
+      PartitionResult result = request.results().get(partition);
+      long bytes = result == null ? 0 : result.recordBytes();
+      if ((result == null || result.fetchError.isEmpty())
+          && (bytes > 0 || !partition.topic().equals(counted))) {
+        counted = partition.topic();
+        request.context().signals().activity().onRead(counted, bytes);
+      }
+    }
   }
 
   /** Returns false if the client has exceeded its quota while the fetch was pending. */

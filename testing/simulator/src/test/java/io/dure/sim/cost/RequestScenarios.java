@@ -12,6 +12,7 @@ import io.dure.config.Feature;
 import io.dure.metadata.team.Team;
 import io.dure.metadata.team.TeamChange;
 import io.dure.rpc.AdminRequest;
+import io.dure.rpc.ClientAdminRequest;
 import io.dure.rpc.TeamAdminRequest;
 import io.dure.runtime.partition.api.Partitions;
 import java.util.List;
@@ -126,6 +127,15 @@ final class RequestScenarios {
         new AdminRequest.DescribeReplicas(
             FIRST, List.of(new AdminRequest.DescribeReplicas.Partition(TOPIC, 0))));
     requests.send(new AdminRequest.ListTopicProducers(FIRST, TOPIC));
+    var user = ClientAdminRequest.Selection.ofUser("User:ann");
+    requests.send(
+        new ClientAdminRequest.ListClients(
+            user,
+            ClientAdminRequest.Scope.ALL,
+            Optional.empty(),
+            true,
+            ClientAdminRequest.Order.TRAFFIC));
+    requests.send(new ClientAdminRequest.DisconnectClients(user));
     requests.send(new AdminRequest.GiveUpRecords(FIRST, TOPIC, 0, 0, 1));
     requests.send(new AdminRequest.DescribeBalance());
     requests.send(ApiKeys.INCREMENTAL_ALTER_CONFIGS, "name", "retention.ms", "value", "86400000");

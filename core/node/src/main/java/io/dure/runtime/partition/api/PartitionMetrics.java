@@ -14,7 +14,6 @@ public final class PartitionMetrics {
   private final ScrubMetrics scrub = new ScrubMetrics();
   private int replicas;
   private Traffic traffic = Traffic.NONE;
-  private long rejected;
   private CompactionBacklog compaction = CompactionBacklog.NONE;
 
   public PartitionMetrics() {}
@@ -22,11 +21,6 @@ public final class PartitionMetrics {
   /** Returns metrics with all counters at zero. */
   public static PartitionMetrics none() {
     return new PartitionMetrics();
-  }
-
-  /** Counts a produced batch that was rejected. */
-  public void countRejection() {
-    rejected++;
   }
 
   public void setTraffic(Traffic total) {
@@ -46,7 +40,6 @@ public final class PartitionMetrics {
     scrub.add(other.scrub);
     replicas += other.replicas;
     traffic = traffic.plus(other.traffic);
-    rejected += other.rejected;
     compaction = compaction.plus(other.compaction);
   }
 
@@ -71,10 +64,5 @@ public final class PartitionMetrics {
 
   public Traffic traffic() {
     return traffic;
-  }
-
-  /** Returns the number of produced batches that were rejected. */
-  public long rejected() {
-    return rejected;
   }
 }

@@ -75,7 +75,6 @@ public final class PartitionAppends {
       rejection = copyRejection(BatchFormat.producerId(batches, batches.position()));
     }
     if (rejection.isPresent()) {
-      services.metrics().countRejection();
       admission.onRejected(batches);
       Loop.reply(caller, done, rejection.get());
       return;
@@ -87,7 +86,6 @@ public final class PartitionAppends {
       case ProducerVerdict.OldDuplicate(long endOffset) ->
           replyWhenCommitted(endOffset, OLD_DUPLICATE, deadlineMs, caller, done);
       case ProducerVerdict.Rejected rejected -> {
-        services.metrics().countRejection();
         Loop.reply(caller, done, rejected(rejected, guard));
       }
     }
@@ -108,7 +106,6 @@ public final class PartitionAppends {
     Optional<String> noSpace = spaceRejection(sizeBytes);
     if (noSpace.isPresent()) {
       // This is the Kafka disk error that clients retry, after refreshing their metadata.
-      services.metrics().countRejection();
       admission.onRejected(batches);
       Loop.reply(caller, done, partition.rejected(WireError.KAFKA_STORAGE_ERROR, noSpace.get()));
       return;
@@ -117,7 +114,6 @@ public final class PartitionAppends {
         admission.rejection(host.id(), host.topicName(), groupCommitLog.log().producers(), batches);
     if (rejection.isPresent()) {
       // All clients retry this error, without a metadata request.
-      services.metrics().countRejection();
       Loop.reply(caller, done, partition.rejected(WireError.NOT_ENOUGH_REPLICAS, rejection.get()));
       return;
     }
