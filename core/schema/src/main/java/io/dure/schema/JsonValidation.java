@@ -7,6 +7,8 @@ import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SchemaRegistryConfig;
 import com.networknt.schema.SpecificationVersion;
+import com.networknt.schema.dialect.Dialect;
+import com.networknt.schema.dialect.Dialects;
 import com.networknt.schema.path.PathType;
 import com.networknt.schema.regex.RegularExpression;
 import io.dure.text.LinearPattern;
@@ -31,8 +33,21 @@ final class JsonValidation {
     schema =
         SchemaRegistry.withDefaultDialect(
                 SpecificationVersion.DRAFT_7,
-                it -> it.schemaRegistryConfig(config).schemas(uri -> text(source, uri)))
+                it ->
+                    it.schemaRegistryConfig(config)
+                        .dialectRegistry((uri, _) -> dialect(uri))
+                        .schemas(uri -> text(source, uri)))
             .getSchema(SchemaLocation.of(BASE));
+  }
+
+  private static Dialect dialect(String uri) {
+    return switch (JsonDrafts.of(uri).orElse(JsonDrafts.DEFAULT)) {
+      case 4 -> Dialects.getDraft4();
+      case 6 -> Dialects.getDraft6();
+      case 2019 -> Dialects.getDraft201909();
+      case 2020 -> Dialects.getDraft202012();
+      default -> Dialects.getDraft7();
+    };
   }
 
   private static String text(SchemaSource source, String uri) {

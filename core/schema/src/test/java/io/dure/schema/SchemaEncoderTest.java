@@ -184,6 +184,21 @@ class SchemaEncoderTest {
   }
 
   @Test
+  void jsonIsValidatedUnderEverySpellingOfItsDraft() {
+    for (String uri :
+        List.of(
+            "http://json-schema.org/schema#",
+            "https://json-schema.org/draft-07/schema",
+            "http://json-schema.org/draft/2020-12/schema#",
+            "json-schema.org/draft-04/schema")) {
+      var schema = schema("JSON", "{'$schema':'" + uri + "','items':{'maximum':1}}");
+
+      schema.encode("[1]");
+      assertThatThrownBy(() -> schema.encode("[2]")).hasMessageContaining("maximum");
+    }
+  }
+
+  @Test
   void jsonIsValidatedWithRegisteredReferencesOnly() {
     registry.serve(
         "/subjects/id/versions/1", Json.write(Json.object("schema", quoted("{'pattern':'^a+$'}"))));

@@ -19,16 +19,16 @@ final class AvroSchema implements ParsedSchema {
   @SuppressWarnings("deprecation") // No other method prints referenced types as names.
   AvroSchema(SchemaText source, ParseOptions options) throws InvalidSchemaException {
     var parser = new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
+    var limits = new Limits();
     // One version may be referenced under several of the names that it defines.
     for (String reference : new LinkedHashSet<>(source.references().values())) {
-      SchemaJson.read(reference);
+      countNames(SchemaJson.read(reference), 0, limits);
       parser.parse(reference);
     }
     var referenced = parser.getTypes();
-    SchemaJson.read(source.text());
+    countNames(SchemaJson.read(source.text()), 0, limits);
     root = parser.parse(source.text());
     if (!options.lenient()) {
-      var limits = new Limits();
       for (Schema type : parser.getTypes().values()) {
         if (!referenced.containsKey(type.getFullName())) {
           validate(type, limits);
@@ -40,6 +40,16 @@ final class AvroSchema implements ParsedSchema {
     JsonNode json = SchemaJson.read(storedText);
     sortAliases(json);
     normalizedText = SchemaJson.normalized(json);
+  }
+
+  /** Counts the memory of qualified names, because any string may be one that gets a namespace. */
+  private static void countNames(JsonNode json, int outerChars, Limits limits) {
+    int chars =
+        Math.max(
+            outerChars,
+            json.path("namespace").asText().length() + json.path("name").asText().length());
+    limits.step(json.isTextual() ? chars / 32 : 0);
+    json.forEach(child -> countNames(child, chars, limits));
   }
 
   /** Checks a named type. The parser cannot, because it would check the references too. */

@@ -131,6 +131,7 @@ record JsonDocuments(
       if (values != null) {
         limits.step(values.size() / 8);
         values.forEach((text, value) -> {
+          limits.step(value.decimalValue().precision() / 16);
           if (kind.has(value)) {
             cases.add(only(kind, Map.of(text, value)));
           }
@@ -163,6 +164,7 @@ record JsonDocuments(
   }
 
   String description() {
+    limits.step(values == null ? 0 : values.keySet().iterator().next().length() / 64);
     return value().map(it -> Limits.abbreviate(it.toString(), 60)).orElse(kind().description);
   }
 
@@ -175,7 +177,7 @@ record JsonDocuments(
   }
 
   boolean requires(String property) {
-    limits.step(schemas.size());
+    limits.step(schemas.size() + property.length() / 256);
     return value().map(it -> it.has(property)).orElse(false)
         || schemas.stream().anyMatch(schema -> schema.required.contains(property));
   }

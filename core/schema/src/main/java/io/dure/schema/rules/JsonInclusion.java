@@ -42,13 +42,13 @@ final class JsonInclusion {
   private final Limits limits;
   private final JsonProperties properties;
   private final Verdicts<List<Incompatibility>> included;
-  private final Verdicts<Boolean> same;
+  private final JsonEquality unchanged;
 
   JsonInclusion(Limits limits) {
     this.limits = limits;
     properties = new JsonProperties(limits);
     included = new Verdicts<>(limits, List.of());
-    same = new Verdicts<>(limits, true);
+    unchanged = new JsonEquality(limits);
   }
 
   /** Compares the documents that all of the writer's schemas accept with the reader. */
@@ -66,7 +66,7 @@ final class JsonInclusion {
   private List<Incompatibility> problems(JsonDocuments writer, Subschema reader, String path) {
     return collect(
         JsonDocuments.of(List.of(reader), limits).schemas(),
-        part -> isUnchanged(writer, part) ? List.of() : divide(writer, part, path));
+        part -> unchanged.has(writer, part) ? List.of() : divide(writer, part, path));
   }
 
   private List<Incompatibility> divide(JsonDocuments writer, Subschema reader, String path) {
@@ -78,7 +78,7 @@ final class JsonInclusion {
         writer
             .alternatives()
             .map(it ->
-                isUnchanged(it, reader) ? List.<Incompatibility>of() : divide(it, reader, path))
+                unchanged.has(it, reader) ? List.<Incompatibility>of() : divide(it, reader, path))
             .filter(found -> !found.isEmpty())
             .findFirst()
             .orElse(List.of()));
@@ -109,7 +109,7 @@ final class JsonInclusion {
     others.removeAll(DECIDED);
     others.addAll(reader.texts.keySet());
     for (String keyword : others) {
-      if (kind.obeys(keyword) && !isUnchanged(writer, reader, keyword)) {
+      if (kind.obeys(keyword) && !unchanged.has(writer, reader, keyword)) {
         problems.addAll(limits.nested(() -> changed(writer, reader, keyword, path)));
       }
     }
@@ -277,48 +277,5 @@ final class JsonInclusion {
       return List.of(JsonProblems.forbidden(path));
     }
     return problems.isEmpty() || !written.isEmpty() ? problems : List.of(JsonProblems.open(path));
-  }
-
-  private boolean isUnchanged(JsonDocuments writer, Subschema reader) {
-    return writer.schemas().stream().anyMatch(schema -> isSame(schema, reader));
-  }
-
-  private boolean isUnchanged(JsonDocuments writer, Subschema reader, String keyword) {
-    limits.step(writer.schemas().size() + reader.texts.getOrDefault(keyword, "").length() / 1_024);
-    // The meaning of these keywords depends on all keywords beside them.
-    return !keyword.startsWith("unevaluated")
-        && writer.schemas().stream()
-            .anyMatch(schema ->
-                Objects.equals(schema.texts.get(keyword), reader.texts.get(keyword))
-                    && isSame(schema.children(keyword), reader.children(keyword)));
-  }
-
-  private boolean isSame(Subschema first, Subschema second) {
-    limits.step(1);
-    Subschema a = first.target();
-    Subschema b = second.target();
-    return a.kinds.equals(b.kinds)
-        && same.of(
-            a,
-            b,
-            () -> {
-              limits.step(b.size() / 8);
-              return a.hasSameKeywords(b)
-                  && a.children.keySet().stream()
-                      .allMatch(it -> isSame(a.children(it), b.children(it)));
-            });
-  }
-
-  private boolean isSame(Map<String, Subschema> a, Map<String, Subschema> b) {
-    if (a.size() != b.size()) {
-      return false;
-    }
-    for (var child : a.entrySet()) {
-      Subschema other = b.get(child.getKey());
-      if (other == null || !isSame(child.getValue(), other)) {
-        return false;
-      }
-    }
-    return true;
   }
 }

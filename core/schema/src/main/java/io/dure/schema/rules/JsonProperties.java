@@ -38,7 +38,7 @@ final class JsonProperties {
 
   private List<Subschema> find(
       Subschema object, String name, boolean ifUnknown, Set<String> exceptPatterns) {
-    limits.step(1);
+    limits.step(1 + name.length() / 256);
     var found = new ArrayList<Subschema>();
     Subschema declared = object.children("properties").get(name);
     boolean additional = declared == null;

@@ -3,6 +3,7 @@ package io.dure.schema.rules;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.dure.schema.JsonDrafts;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.util.ArrayDeque;
@@ -10,10 +11,9 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.UUID;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,11 +22,6 @@ import org.jspecify.annotations.Nullable;
  * not change. References are always lenient, because they are already registered.
  */
 final class JsonSchemaGraph {
-  private static final Pattern DRAFT =
-      Pattern.compile(
-          "(?i)(?:https?://)?(?:www\\.)?json-schema\\.org/"
-              + "(?:draft[-/]0?(4|6|7|2019|2020)(?:-\\d\\d)?/)?schema/?#?");
-  private static final int DEFAULT_DRAFT = 7;
   private static final int MAX_URI_CHARS = 2_000;
 
   /**
@@ -54,7 +49,7 @@ final class JsonSchemaGraph {
   static Subschema read(JsonNode json, Map<String, String> references, boolean lenient)
       throws InvalidSchemaException {
     var graph = new JsonSchemaGraph();
-    Resource root = graph.document(json, "registry://schemas/", DEFAULT_DRAFT, lenient);
+    Resource root = graph.document(json, "registry://schemas/", JsonDrafts.DEFAULT, lenient);
     for (var reference : references.entrySet()) {
       String uri = resolve(root.uri(), reference.getKey());
       Resource resource =
@@ -78,11 +73,9 @@ final class JsonSchemaGraph {
   }
 
   private static Resource resource(JsonNode json, Resource outer) {
-    int draft = outer.draft();
-    Matcher declared = DRAFT.matcher(json.path("$schema").asText().strip());
-    if (declared.matches()) {
-      draft = declared.group(1) == null ? DEFAULT_DRAFT : Integer.parseInt(declared.group(1));
-    } else if (json.has("$schema") && !outer.lenient()) {
+    OptionalInt declared = JsonDrafts.of(json.path("$schema").asText());
+    int draft = declared.orElse(outer.draft());
+    if (declared.isEmpty() && json.has("$schema") && !outer.lenient()) {
       throw new IllegalArgumentException(
           "$schema must be draft 4, 6, 7, 2019-09 or 2020-12, but is " + json.get("$schema"));
     }
@@ -165,7 +158,7 @@ final class JsonSchemaGraph {
     }
     if (in != null && target != null && !target.isMissingNode()) {
       schema.children.put("$ref", Map.of("", schema(target, in, "#" + fragment)));
-    } else if (DRAFT.matcher(address).matches()) {
+    } else if (JsonDrafts.of(address).isPresent()) {
       schema.texts.put("$ref", ref.asText());
     } else {
       String problem =

@@ -52,8 +52,9 @@ final class GeneratedJson {
         new ArrayList<>(site.schema().propertyStream().map(it -> it.getKey()).toList());
     keys.removeAll(List.of("$schema", "definitions"));
     int choice = random.nextInt(20);
-    if (choice == 0) {
-      root.put("$schema", pick(DRAFTS.subList(Math.min(draft, 1), DRAFTS.size())));
+    // The validator rejects draft 4's forms in later drafts, and the reverse.
+    if (choice == 0 && draft > 0) {
+      root.put("$schema", pick(DRAFTS.subList(1, DRAFTS.size())));
     } else if (choice < 7 && !keys.isEmpty()) {
       site.schema().remove(pick(keys));
     } else {
@@ -100,7 +101,12 @@ final class GeneratedJson {
         switch (random.nextInt(4)) {
           case 0 -> schema.put("multipleOf", new BigDecimal(pick(List.of("0.5", "1", "2", "4"))));
           case 1 -> schema.put("pattern", pick(PATTERNS));
-          case 2 -> schema.put("uniqueItems", random.nextBoolean());
+          case 2 -> {
+            // The validator wrongly applies this keyword to the values of an object.
+            ArrayNode either = schema.withArrayProperty("allOf").addObject().putArray("anyOf");
+            either.addObject().put("type", "object");
+            either.addObject().put("uniqueItems", random.nextBoolean());
+          }
           default ->
               schema
                   .putObject(pick(List.of("dependencies", "dependentRequired")))

@@ -71,6 +71,15 @@ class SchemaLimitsTest {
   }
 
   @Test
+  void longAvroNamespaceWithManyNamesIsRejected() {
+    String schema =
+        "{'type':'fixed','size':1,'name':'F','namespace':'%s','aliases':[%s]}"
+            .formatted("n".repeat(500_000), list(50_000, "'a%d'"::formatted));
+
+    assertThatThrownBy(() -> parse(SchemaType.AVRO, schema)).hasMessageContaining("too complex");
+  }
+
+  @Test
   void exponentialAvroDefaultIsRejected() {
     assertThatThrownBy(() -> parse(SchemaType.AVRO, doubling("int", ",'default':{}")))
         .hasMessageContaining("too complex");
