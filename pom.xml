@@ -22,6 +22,7 @@
     <module>core/broker</module>
     <module>features/queues</module>
     <module>features/mirror</module>
+    <module>features/registry</module>
     <module>features/backup</module>
     <module>apps/tools</module>
     <module>apps/cli</module>

@@ -51,6 +51,11 @@
     </dependency>
     <dependency>
       <groupId>io.dure</groupId>
+      <artifactId>dure-registry</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.dure</groupId>
       <artifactId>dure-console</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -35,6 +35,12 @@
     </dependency>
     <dependency>
       <groupId>io.dure</groupId>
+      <artifactId>dure-registry</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dure</groupId>
       <artifactId>dure-backup</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

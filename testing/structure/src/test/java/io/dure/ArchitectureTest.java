@@ -58,6 +58,7 @@ class ArchitectureTest {
           "share.core",
           "mirror.core",
           "backup.core",
+          "registry.core",
           "group",
           "txn");
 
@@ -93,7 +94,7 @@ class ArchitectureTest {
 
   /** The packages that may use everything that the pom of their module allows. */
   private static final Set<String> UNRESTRICTED =
-      Set.of("runtime", "share", "mirror", "backup", "server");
+      Set.of("runtime", "share", "mirror", "backup", "registry", "server");
 
   /** The allowed dependencies of all other packages, which are narrower than their module's. */
   private static final Map<String, Set<String>> ALLOWED_DEPENDENCIES = allowedDependencies();
@@ -224,6 +225,7 @@ class ArchitectureTest {
     allowedDependencies.put(
         "group", union(DATA, Set.of("security", "metadata", "coordinator", "rpc", "share.core")));
     allowedDependencies.put("mirror.core", union(DATA, Set.of("security", "metadata", "rpc")));
+    allowedDependencies.put("registry.core", Set.of("codec", "coordinator", "rpc", "schema.rules"));
     allowedDependencies.put("txn", union(DATA, Set.of("metadata", "coordinator")));
     allowedDependencies.put("broker", union(DATA, PROTOCOL, Set.of("runtime", "client", "pki")));
     allowedDependencies.put("net", union(DATA, PROTOCOL, Set.of("runtime", "client")));
@@ -469,7 +471,6 @@ class ArchitectureTest {
             "java.nio.channels..",
             "java.nio.file..",
             "java.net..",
-            "java.security..",
             "java.util.random..",
             "java.util.logging..",
             "org.slf4j..",
@@ -478,7 +479,8 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .haveNameMatching(
             "java\\.lang\\.(Thread.*|Runtime|Process.*)|java\\.util\\.(Random|Timer.*)"
-                + "|java\\.io\\.(?!ByteArray|Data|UncheckedIOException|IOException|Serializable).*")
+                + "|java\\.security\\.(?!MessageDigest|NoSuchAlgorithmException).*"
+                + "|java\\.io\\.(?!ByteArray|StringWriter|Data|UncheckedIOException|IOException|Serializable).*")
         .allowEmptyShould(true)
         .check(DURE);
   }

@@ -17,6 +17,7 @@ import io.dure.broker.request.TlsStores;
 import io.dure.memory.Budget;
 import io.dure.mirror.MirrorFeature;
 import io.dure.mirror.link.SourceLinks;
+import io.dure.registry.RegistryFeature;
 import io.dure.rpc.NodeStatus;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.storage.FileDisk;
@@ -74,6 +75,7 @@ final class BrokerFactory {
             SourceLinks.maxResponseBytes(Runtime.getRuntime().maxMemory()));
     return List.of(
         new ShareFeature(broker, handlers),
+        new RegistryFeature(broker, handlers),
         new MirrorFeature(broker, handlers, links),
         new BackupFeature(
             broker, handlers, new BackupSettings(config::getOrDefault), disk.directory()));

@@ -80,6 +80,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The examples of admin requests for {@link OperationsTest}. Each of them succeeds. */
@@ -141,6 +142,10 @@ final class AdminExamples {
   private AdminExamples() {}
 
   static List<Example> all() {
+    return Stream.concat(others().stream(), RegistryExamples.all().stream()).toList();
+  }
+
+  private static List<Example> others() {
     ResourcePermission describe = onCluster(DESCRIBE);
     ResourcePermission alter = onCluster(ALTER);
     ResourcePermission[] copy = {

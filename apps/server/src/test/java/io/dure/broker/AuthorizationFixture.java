@@ -26,6 +26,7 @@ import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.Access;
 import io.dure.metadata.MetadataRecord;
 import io.dure.mirror.MirrorFeature;
+import io.dure.registry.RegistryFeature;
 import io.dure.rpc.AdminRequest;
 import io.dure.runtime.metadata.MetadataStatus;
 import io.dure.security.Authorizer;
@@ -127,6 +128,7 @@ final class AuthorizationFixture {
     var backup = TestSettings.of(Map.of("backup.url", "file:///backup"));
     List.of(
             new ShareFeature(services, handlers),
+            new RegistryFeature(services, handlers),
             new MirrorFeature(services, handlers, (_, _) -> new EmptySource()),
             new BackupFeature(services, handlers, backup, buckets, inline, new MemoryScratch()))
         .forEach(it -> it.register(handlers.operations(), cluster.handlersOf(cluster.self())));
@@ -135,11 +137,16 @@ final class AuthorizationFixture {
     dispatcher = handlers.dispatcher();
     table = handlers.operations();
     for (String name : List.of(InternalTopics.OFFSETS, InternalTopics.TRANSACTIONS)) {
-      var partition = new PartitionId(cluster.topic(name, 1), 0);
-      coordinators.put(name, partition);
-      coordinatorLogs.add(new FakeOffsetsLog(cluster.loop));
-      listeners.get(name).opened(partition, 5, coordinatorLogs.getLast());
+      coordinate(name, cluster.topic(name, 1));
     }
+  }
+
+  /** Makes this broker the leader of a coordinator's topic. */
+  void coordinate(String name, TopicId id) {
+    var partition = new PartitionId(id, 0);
+    coordinators.put(name, partition);
+    coordinatorLogs.add(new FakeOffsetsLog(cluster.loop));
+    listeners.get(name).opened(partition, 5, coordinatorLogs.getLast());
     cluster.loop.turn();
   }
 

@@ -90,7 +90,7 @@ final class MemoryCheck {
    */
   private static boolean rejectsWhenFull(Budget budget) {
     return switch (budget) {
-      case GROUPS, TRANSACTIONS, METADATA -> true;
+      case GROUPS, TRANSACTIONS, REGISTRY, METADATA -> true;
       case REQUESTS,
           RESPONSES,
           PRODUCERS,

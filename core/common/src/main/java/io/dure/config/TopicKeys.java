@@ -174,6 +174,14 @@ public final class TopicKeys {
                   + " without a value of its own gets three replicas instead of two.");
   public static final Setting<Boolean> PREALLOCATE =
       KEYS.topic("preallocate", BOOLEAN, "false").text("Preallocates the files of new segments.");
+  public static final Setting<Boolean> REGISTRY =
+      KEYS.topic("registry.enable", BOOLEAN, "false")
+          .withoutSynonym()
+          .with(MIRRORED_IF_SET)
+          .requires(Feature.DURE_VERSION, 4)
+          .text(
+              "Makes the topic _schemas the store of the built-in schema registry. Clients can then"
+                  + " neither write to it nor delete it.");
   public static final Setting<Boolean> REMOTE_LOG_COPY_DISABLE =
       KEYS.topic("remote.log.copy.disable", BOOLEAN, "false")
           .withoutSynonym()

@@ -32,6 +32,11 @@ public enum Budget {
   CONSOLE(3, false, "Read fewer records in the console at a time"),
   /** The table of clients. */
   CLIENTS(0.8, false, "Use fewer client IDs"),
+  /**
+   * The schema registry. Most brokers do not serve it, so it adds nothing to the total of the
+   * long-lived state, and uses what the other budgets leave free.
+   */
+  REGISTRY(20, true, "Delete unused schemas permanently"),
   /** Topics, configurations, ACLs, users and quotas. */
   METADATA(12, true, "Delete unused topics, configurations, ACLs, users or quotas");
 

@@ -25,7 +25,9 @@ public final class MemoryBudgets {
       budgets.put(
           each,
           new MemoryBudget(limit, each.isState ? state : null, it -> onExhausted.accept(each, it)));
-      state.setLimitBytes(state.limitBytes() + (each.isState ? limit : 0));
+      if (each.isState && each != Budget.REGISTRY) {
+        state.setLimitBytes(state.limitBytes() + limit);
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.PartitionImage;
+import io.dure.metadata.RegistryTopic;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TwoReplicas;
 import java.util.ArrayList;
@@ -118,16 +119,18 @@ public record Layout(List<Broker> brokers, List<Partition> partitions, Space spa
     boolean addsThirdReplicas = FeatureLevel.RELEASE_0_5.isReached(image);
     List<Partition> partitions = new ArrayList<>(image.partitionCount());
     for (TopicImage topic : image.topics()) {
+      boolean isRegistry = RegistryTopic.isEnabled(topic.name(), topic.configs());
       for (PartitionImage each : topic.partitions()) {
         List<NodeId> replicas = each.target().isEmpty() ? each.replicas() : each.target();
         Hold hold = hold(each, replicas, image, duties, movePinned);
         // A manual assignment also fixes the replica count, which is kept unless a broker has left
         // since.
-        boolean byDefault = topic.usesDefaultReplicationFactor() && hold != Hold.PINNED;
+        boolean byDefault =
+            (topic.usesDefaultReplicationFactor() || isRegistry) && hold != Hold.PINNED;
         int copies =
             byDefault
                 ? achievableReplicationFactor(
-                    wanted(topic.internal(), defaultReplicationFactor), open)
+                    wanted(topic.internal() || isRegistry, defaultReplicationFactor), open)
                 : 0;
         int wanted = Math.max(replicas.size(), Math.max(each.requestedReplicationFactor(), copies));
         boolean getsThird =

@@ -5,6 +5,7 @@ import static io.dure.text.ProgramName.DURE;
 import io.dure.base.TopicId;
 import io.dure.metadata.TopicOwner.Action;
 import io.dure.wire.WireError;
+import java.util.Map;
 import java.util.Optional;
 
 /** The component that controls a topic, and the actions that it forbids. Derived from the image. */
@@ -16,6 +17,8 @@ public enum TopicOwner {
   RESTORE,
   GROUPS,
   TRANSACTIONS,
+  /** The schema registry; see {@link RegistryTopic}. */
+  REGISTRY,
   /** An internal topic of Kafka that Dure does not use. */
   RESERVED;
 
@@ -46,7 +49,11 @@ public enum TopicOwner {
     }
     return image.backup().restoring(id).isPresent()
         ? RESTORE
-        : image.topic(id).map(it -> ofName(it.name())).orElse(NONE);
+        : image.topic(id).map(it -> of(it.name(), it.configs())).orElse(NONE);
+  }
+
+  private static TopicOwner of(String name, Map<String, String> overrides) {
+    return RegistryTopic.isEnabled(name, overrides) ? REGISTRY : ofName(name);
   }
 
   private static TopicOwner ofName(String name) {
@@ -66,8 +73,10 @@ public enum TopicOwner {
     return switch (action) {
       // An application that read a part of the log would take it for the whole.
       case READ -> this == RESTORE;
-      case PRODUCE -> this == GROUPS || this == TRANSACTIONS || this == RESERVED;
-      case APPEND, DELETE -> this == MIRROR || this == RESTORE;
+      case PRODUCE ->
+          this == GROUPS || this == TRANSACTIONS || this == RESERVED || this == REGISTRY;
+      case APPEND -> this == MIRROR || this == RESTORE;
+      case DELETE -> this == MIRROR || this == RESTORE || this == REGISTRY;
       // The partition of a group or a transaction depends on the number of partitions.
       case ADD_PARTITIONS, DELETE_RECORDS -> this != NONE;
     };
@@ -98,6 +107,9 @@ public enum TopicOwner {
       case RESTORE ->
           "The topic is being restored from a backup. Wait until this is complete: %s backup status"
               .formatted(DURE);
+      case REGISTRY ->
+          "Topic '%s' belongs to the built-in schema registry. Use the registry's API, or first set registry.enable=false."
+              .formatted(name);
       case NONE, GROUPS, TRANSACTIONS, RESERVED ->
           action == Action.ADD_PARTITIONS
               ? "Cannot add partitions to internal topic %s: its coordinators would lose their state."

@@ -134,8 +134,14 @@ public final class TopicSettings {
     return ignoresBrokers(setting) ? setting.get(overrides) : getWithBrokers(setting);
   }
 
-  /** A later default of the brokers must neither compact a tiered topic nor stop its uploads. */
+  /**
+   * A later default of the brokers must neither compact a tiered topic nor stop its uploads, and
+   * must not endanger the registry.
+   */
   private boolean ignoresBrokers(Setting<?> setting) {
+    if (TopicKeys.REGISTRY.get(overrides)) {
+      return RegistryTopic.FIXED.contains(setting);
+    }
     return (setting.equals(TopicKeys.CLEANUP_POLICY) || setting.equals(TopicKeys.BACKUP))
         && TopicKeys.REMOTE_STORAGE_ENABLE.get(overrides);
   }
@@ -254,7 +260,7 @@ public final class TopicSettings {
           "conflict topic config setting min.compaction.lag.ms (%s) > max.compaction.lag.ms (%s)"
               .formatted(minLagMs, maxLagMs));
     }
-    return Optional.empty();
+    return RegistryTopic.conflict(overrides);
   }
 
   /**

@@ -275,6 +275,22 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
     public record Response(Map<TopicId, TeamUsage> topics) {}
   }
 
+  /**
+   * A request for the leader of the registry's topic. The sender has checked the permissions that
+   * do not depend on the registry's state.
+   *
+   * @param user empty for a request of a node, which has all permissions
+   */
+  @Id(230)
+  record CallRegistry(Optional<UserKafka.User> user, RegistryRequest<?> request)
+      implements PeerRequest<CallRegistry.Response> {
+    /**
+     * @param result empty if the receiver does not serve the registry now
+     * @param mayHaveChanged whether a request without a result may nevertheless take effect
+     */
+    public record Response(Optional<RegistryResponse> result, boolean mayHaveChanged) {}
+  }
+
   /** The result of a controller command. */
   record Outcome(short errorCode, Optional<String> message) {}
 

@@ -49,7 +49,11 @@ public sealed interface RegistryResponse {
   @Id(2)
   record Entry(
       String subject, int version, int id, String guid, boolean deleted, RegistrySchema schema)
-      implements RegistryResponse {}
+      implements RegistryResponse {
+    public Entry with(RegistrySchema other) {
+      return new Entry(subject, version, id, guid, deleted, other);
+    }
+  }
 
   /**
    * @param isNew false if the subject already had an equal version

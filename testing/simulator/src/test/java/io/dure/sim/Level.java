@@ -16,6 +16,7 @@ import io.dure.sim.mirror.MirrorSimulation;
 import io.dure.sim.node.LivenessSimulation;
 import io.dure.sim.node.NodeSimulation;
 import io.dure.sim.queue.QueueSimulation;
+import io.dure.sim.registry.RegistrySimulation;
 import io.dure.sim.txn.TxnSimulation;
 import java.util.List;
 
@@ -47,6 +48,7 @@ public record Level(String name, int weight, int patchSeeds, List<Simulation> si
               Simulation.of("traffic", TrafficSimulation::run),
               Simulation.of("moves", MoveSimulation::run)),
           of("queues", 2, new QueueSimulation()),
+          of("registry", 1, Simulation.of("registry", RegistrySimulation::run)),
           of("mirror", 2, new MirrorSimulation()),
           of("backup", 3, new BackupSimulation()),
           of("tiers", 3, new TiersSimulation()),

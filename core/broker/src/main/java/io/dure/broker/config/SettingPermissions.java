@@ -56,11 +56,12 @@ public final class SettingPermissions {
     rules.put(TopicKeys.RESTORE_WINDOW_MS, SettingPermissions::restoreWindow);
     rules.put(
         TopicKeys.RESTORE_WINDOW_MS.synonym().orElseThrow(), SettingPermissions::restoreWindow);
-    // Reassignments, leader elections and erasures from the backup require ALTER.
+    // Reassignments, leader elections, erasures from the backup and the registry require ALTER.
     var alter =
         ManualPermission.of(AclOperation.ALTER, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
     for (Setting<?> setting :
         List.of(
+            TopicKeys.REGISTRY,
             BackupKeys.RETENTION_MS,
             BalanceKeys.BALANCE,
             BalanceKeys.BALANCE_GRACE_MS,

@@ -10,11 +10,13 @@ import io.dure.broker.request.ControllerErrors;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.Ids;
 import io.dure.broker.request.RequestContext;
+import io.dure.config.TopicKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.CommandResult.TopicCreation;
 import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.RegistryTopic;
 import io.dure.metadata.TopicImage;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
@@ -178,10 +180,19 @@ public final class CreateTopicsApi
   }
 
   private static Optional<CreatableTopicResult> denial(CreatableTopic topic, Access access) {
-    return access.allowsQuietlyOnCluster(AclOperation.CREATE)
-        ? Optional.empty()
-        : Denial.of(access, AclOperation.CREATE, ResourceType.TOPIC, topic.name())
-            .map(denial -> rejected(topic, denial.error(), denial.text()));
+    Optional<Denial> denial =
+        access.allowsQuietlyOnCluster(AclOperation.CREATE)
+            ? Optional.empty()
+            : Denial.of(access, AclOperation.CREATE, ResourceType.TOPIC, topic.name());
+    if (denial.isEmpty() && setsRegistry(topic)) {
+      denial = Denial.onCluster(access, AclOperation.ALTER);
+    }
+    return denial.map(it -> rejected(topic, it.error(), it.text()));
+  }
+
+  private static boolean setsRegistry(CreatableTopic topic) {
+    return topic.name().equals(RegistryTopic.NAME)
+        && topic.configs().find(TopicKeys.REGISTRY.key()) != null;
   }
 
   private static void hideConfigs(CreatableTopicResult topic, Access access) {

@@ -20,6 +20,7 @@ import io.dure.controller.topic.TeamPolicy;
 import io.dure.memory.MemoryBudget.Growth;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.RegistryTopic;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.metadata.backup.TieredTopics;
@@ -96,6 +97,8 @@ public final class ConfigChanges {
     context.backlog().spend(Work.ITEM, topic.partitions().size());
     Optional<String> rejectionReason =
         TopicSettings.rejection(after)
+            .or(() ->
+                RegistryTopic.rejection(topic.name(), topic.partitions().size(), changed.after()))
             .or(() -> context.shareTopics().compactionConflict(changed.after()))
             .or(() ->
                 TieredTopics.rejection(

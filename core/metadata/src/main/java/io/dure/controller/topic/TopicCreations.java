@@ -11,6 +11,7 @@ import io.dure.controller.state.CommandJob;
 import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.TopicNames;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.RegistryTopic;
 import io.dure.metadata.StorageNames;
 import io.dure.metadata.TopicOwner;
 import io.dure.metadata.TopicSettings;
@@ -106,6 +107,7 @@ public final class TopicCreations {
       boolean validateOnly) {
     Optional<CommandResult.Result> refusal =
         TopicSettings.rejection(topic.configs())
+            .or(() -> RegistryTopic.rejection(topic.name(), replicas.size(), overrides(topic)))
             .or(() -> context.shareTopics().compactionConflict(overrides(topic)))
             .or(() ->
                 TieredTopics.rejection(
@@ -170,16 +172,23 @@ public final class TopicCreations {
 
   private int requestedFactor(Command.NewTopic topic) {
     // The balancer would add an internal topic's missing replicas, with an election per partition.
-    return topic.replicationFactor() == -1 || TopicOwner.isInternal(topic.name())
+    return topic.replicationFactor() == -1 || hasCoordinator(topic)
         ? Math.max(topic.replicationFactor(), defaultReplicationFactor(topic))
         : topic.replicationFactor();
+  }
+
+  /** Replicas are placed before the settings are validated, so a value may be invalid here. */
+  private static boolean hasCoordinator(Command.NewTopic topic) {
+    return TopicOwner.isInternal(topic.name())
+        || (topic.name().equals(RegistryTopic.NAME)
+            && TopicSettings.rejection(topic.configs()).isEmpty()
+            && RegistryTopic.isEnabled(topic.name(), overrides(topic)));
   }
 
   private int defaultReplicationFactor(Command.NewTopic topic) {
     int known = context.knownBrokers().size();
     int wanted =
-        Layout.wanted(
-            TopicOwner.isInternal(topic.name()), context.settings().defaultReplicationFactor());
+        Layout.wanted(hasCoordinator(topic), context.settings().defaultReplicationFactor());
     return Math.max(1, Math.min(wanted, known));
   }
 
@@ -232,7 +241,7 @@ public final class TopicCreations {
       records.add(new MetadataRecord.StorageNameSet(topic.id(), storageName));
     }
     boolean manual = !topic.assignments().isEmpty();
-    if (!manual && (internal || topic.replicationFactor() == -1)) {
+    if (!manual && (hasCoordinator(topic) || topic.replicationFactor() == -1)) {
       records.add(new MetadataRecord.DefaultReplicationFactorSet(topic.id(), true));
     }
     if (TwoReplicas.needsMark(replicas.getFirst().size(), overrides, context.image())) {

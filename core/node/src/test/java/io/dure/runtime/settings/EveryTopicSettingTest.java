@@ -75,6 +75,8 @@ class EveryTopicSettingTest {
               "ShareSettingChangesTest",
               "deadLetterTopicMustExistAndAcceptDeadLetters"),
           tested("deletion.protection", "DeletedTopicsTest", "protectedTopicCannotBeDeleted"),
+          tested(
+              "registry.enable", "RegistryTopicTest", "clientsCannotChangeTheTopicOfTheRegistry"),
           tested("restore.window.ms", "TopicRestoreTest", "deletedTopicIsErasedWhenItsWindowEnds"),
           tested(DURABILITY, "UnflushedRecordsTest", "recordsAreCommittedBeforeFlush"),
           noEffect("file.delete.delay.ms"),
@@ -184,6 +186,7 @@ class EveryTopicSettingTest {
                         DURABILITY,
                         "backup.enable",
                         "deletion.protection",
+                        "registry.enable",
                         "restore.window.ms",
                         "share.deliver.later.enable",
                         "share.retention.bytes")))

@@ -26,6 +26,7 @@ import io.dure.config.SecurityKeys;
 import io.dure.mirror.MirrorFeature;
 import io.dure.mirror.core.MirrorTiming;
 import io.dure.mirror.link.SourceLink;
+import io.dure.registry.RegistryFeature;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.TypedRequest;
 import io.dure.runtime.loop.Async;
@@ -177,6 +178,7 @@ public final class CompleteBrokers {
   private List<BrokerFeature> features(SimNode sim, BrokerServices services, ApiHandlers handlers) {
     return List.of(
         new ShareFeature(services, handlers),
+        new RegistryFeature(services, handlers),
         new MirrorFeature(services, handlers, (_, _) -> sourceLinks.apply(sim), mirrorTiming),
         new BackupFeature(
             Modified.of(services)

@@ -23,6 +23,10 @@ import io.dure.rpc.AdminRequest;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.QueuedRecord;
+import io.dure.rpc.RegistryQuery;
+import io.dure.rpc.RegistryRequest;
+import io.dure.rpc.RegistryResponse;
+import io.dure.rpc.RegistrySchema;
 import io.dure.sim.backup.BackupProfile;
 import io.dure.sim.broker.BrokerLink;
 import io.dure.sim.broker.CompleteBrokers;
@@ -33,7 +37,7 @@ import java.util.UUID;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** The requests and tasks of queues, backups and mirrors. */
+/** The requests and tasks of queues, backups, mirrors and the registry. */
 final class FeatureScenarios {
   private static final String QUEUE = "queue";
   private static final String MIRROR = "mirror";
@@ -43,6 +47,21 @@ final class FeatureScenarios {
   private static final long MIRROR_BYTES_PER_SECOND = 512 << 10;
 
   private FeatureScenarios() {}
+
+  static void registry(SizedCluster site) {
+    var requests = new Requests(site);
+    var schema = new RegistrySchema("AVRO", "\"string\"", List.of());
+    Optional<String> subject = Optional.of(TOPIC);
+    for (RegistryRequest<RegistryResponse> request :
+        List.of(
+            new RegistryRequest.RegisterSchema(TOPIC, schema),
+            new RegistryRequest.ReadRegistry(new RegistryQuery.GetById(1, subject, false)),
+            new RegistryRequest.DeleteSchemas(TOPIC, Optional.empty(), false),
+            new RegistryRequest.AlterRegistryConfig(subject, Optional.of("FULL"), Optional.empty()),
+            new RegistryRequest.AlterRegistryMode(subject, Optional.of("READONLY"), false))) {
+      assertThat(requests.send(request)).isNotInstanceOf(RegistryResponse.Failure.class);
+    }
+  }
 
   static void queues(SizedCluster site) {
     Requests requests = CoordinatorScenarios.memberOf(site, QUEUE);

@@ -26,6 +26,7 @@ record Scenario(String name, int nodes, Content content, Consumer<SizedCluster> 
       all.add(new Scenario("backup", 1, content, FeatureScenarios::backup));
       all.add(new Scenario("mirror", 1, content, FeatureScenarios::mirror));
     }
+    all.add(new Scenario("registry", 1, Content.TRANSACTIONS, FeatureScenarios::registry));
     all.add(new Scenario("groups", 1, Content.TRANSACTIONS, CoordinatorScenarios::groups));
     all.add(new Scenario("loading", 3, Content.TRANSACTIONS, CoordinatorScenarios::loading));
     all.add(new Scenario("metadata", 3, Content.TRANSACTIONS, CoordinatorScenarios::metadata));

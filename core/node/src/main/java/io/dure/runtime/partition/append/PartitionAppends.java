@@ -9,6 +9,7 @@ import io.dure.log.format.BatchFormat;
 import io.dure.log.producer.ProducerVerdict;
 import io.dure.log.producer.VerificationGuard;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.TopicOwner;
 import io.dure.metadata.TopicOwner.Action;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.loop.Loop;
@@ -199,7 +200,7 @@ public final class PartitionAppends {
     return Optional.empty();
   }
 
-  /** Returns why a producer must not write to a topic that a mirror or a restore has created. */
+  /** Returns why a producer must not write to a copied topic, or to that of the registry. */
   Optional<AppendOutcome.Rejected> copyRejection(long producerId) {
     ClusterImage image = services.metadata().image();
     TopicId topic = host.id().topic();
@@ -209,7 +210,9 @@ public final class PartitionAppends {
       return Optional.of(
           partition.rejected(WireError.UNKNOWN_TOPIC_OR_PARTITION, "the topic has been deleted"));
     }
-    var owned = Action.APPEND.rejection(image, topic);
+    // A write that arrived before a takeover must not follow the registry's replay of the log.
+    boolean isRegistry = TopicOwner.of(image, topic) == TopicOwner.REGISTRY;
+    var owned = (isRegistry ? Action.PRODUCE : Action.APPEND).rejection(image, topic);
     if (owned.isPresent()) {
       return Optional.of(partition.rejected(owned.get().error(), owned.get().reason()));
     }

@@ -1,0 +1,123 @@
+package io.dure.registry;
+
+import static io.dure.security.AclOperation.ALTER;
+import static io.dure.security.AclOperation.ALTER_CONFIGS;
+import static io.dure.security.AclOperation.DELETE;
+import static io.dure.security.AclOperation.DESCRIBE;
+import static io.dure.security.AclOperation.WRITE;
+
+import io.dure.broker.request.Denial;
+import io.dure.metadata.Access;
+import io.dure.registry.core.Requests;
+import io.dure.rpc.RegistryQuery;
+import io.dure.rpc.RegistryRequest;
+import io.dure.rpc.RegistryRequest.AlterRegistryConfig;
+import io.dure.rpc.RegistryRequest.AlterRegistryMode;
+import io.dure.rpc.RegistryRequest.DeleteSchemas;
+import io.dure.rpc.RegistryRequest.ReadRegistry;
+import io.dure.rpc.RegistryRequest.RegisterSchema;
+import io.dure.rpc.RegistryResponse;
+import io.dure.rpc.RegistryResponse.Failure;
+import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
+import io.dure.wire.WireError;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * The permissions and the audit entries of the registry's requests. The core checks the permissions
+ * that depend on its state: those for IDs, references and lists.
+ */
+final class RegistryAccess {
+  private RegistryAccess() {}
+
+  static Optional<Denial> denial(RegistryRequest<?> request, Access access) {
+    return switch (request) {
+      case ReadRegistry(RegistryQuery.GetVersion _) -> Optional.empty();
+      case ReadRegistry _ ->
+          Requests.subjectOf(request).flatMap(it -> denial(access, DESCRIBE, it));
+      case RegisterSchema it ->
+          ofChange(access, WRITE, Optional.of(it.subject()), Requests.importedId(it).isPresent());
+      case DeleteSchemas it -> ofChange(access, DELETE, Optional.of(it.subject()), it.permanent());
+      case AlterRegistryConfig it -> ofChange(access, ALTER_CONFIGS, it.subject(), false);
+      case AlterRegistryMode it ->
+          ofChange(access, ALTER_CONFIGS, it.subject(), Requests.startsImport(it));
+    };
+  }
+
+  private static Optional<Denial> ofChange(
+      Access access, AclOperation operation, Optional<String> subject, boolean affectsIds) {
+    return affectsIds || subject.isEmpty()
+        ? Denial.onCluster(access, ALTER)
+        : denial(access, operation, subject.get());
+  }
+
+  private static Optional<Denial> denial(Access access, AclOperation operation, String subject) {
+    return Denial.of(access, operation, ResourceType.TOPIC, Requests.topicOf(subject));
+  }
+
+  /** Returns the denial for a response with which the core has refused access. */
+  static Optional<Denial> denial(
+      RegistryRequest<?> request, RegistryResponse response, Access access) {
+    if (!(response instanceof Failure failure && failure.code() == Failure.FORBIDDEN)) {
+      return Optional.empty();
+    }
+    // This check logs the denial, with the name of the topic.
+    Optional<Denial> named =
+        request instanceof ReadRegistry(RegistryQuery.GetVersion it)
+            ? denial(access, DESCRIBE, it.subject())
+            : Optional.empty();
+    return named.or(
+        () -> Optional.of(new Denial(WireError.TOPIC_AUTHORIZATION_FAILED, failure.message())));
+  }
+
+  /** Returns the audit entry, or empty if the request has changed nothing. */
+  static Optional<String> entry(RegistryRequest<?> request, RegistryResponse response) {
+    return switch (response) {
+      case Failure it when it.code() == Failure.TIMEOUT ->
+          Optional.of(change(request) + " (timed out; the outcome is unknown)");
+      case Failure _ -> Optional.empty();
+      case RegistryResponse.Registered it ->
+          Optional.of(
+                  change(request)
+                      + " as version "
+                      + it.entry().version()
+                      + " with ID "
+                      + it.entry().id())
+              .filter(_ -> it.isNew());
+      case RegistryResponse.Numbers it when it.values().size() == 1 ->
+          Optional.of(change(request) + " (version " + it.values().getFirst() + ")");
+      default -> Optional.of(change(request));
+    };
+  }
+
+  private static String change(RegistryRequest<?> request) {
+    String scope =
+        Requests.subjectOf(request).map(it -> "subject " + it).orElse("the schema registry");
+    return switch (request) {
+      case RegisterSchema it ->
+          (Requests.importedId(it).isPresent() ? "imported" : "registered")
+              + " a schema in "
+              + scope;
+      case DeleteSchemas it ->
+          (it.permanent() ? "permanently deleted " : "soft-deleted ")
+              + (it.version().isPresent() ? "a version of " : "")
+              + scope;
+      case AlterRegistryConfig it when Requests.adds(it) ->
+          "set%s%s for %s"
+              .formatted(
+                  it.compatibility().map(level -> " compatibility=" + name(level)).orElse(""),
+                  it.normalize().map(value -> " normalize=" + value).orElse(""),
+                  scope);
+      case AlterRegistryConfig _ -> "removed the compatibility settings of " + scope;
+      case AlterRegistryMode it ->
+          it.mode().map(mode -> "set mode=" + name(mode) + " for ").orElse("removed the mode of ")
+              + scope;
+      case ReadRegistry _ -> throw new IllegalArgumentException("a read is no change");
+    };
+  }
+
+  private static String name(String constant) {
+    return constant.strip().toUpperCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,224 @@
+package io.dure.registry;
+
+import io.dure.base.PartitionId;
+import io.dure.broker.BrokerServices;
+import io.dure.broker.request.Cluster;
+import io.dure.broker.request.RequestContext;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
+import io.dure.metadata.RegistryTopic;
+import io.dure.metadata.TopicImage;
+import io.dure.metadata.TopicOwner;
+import io.dure.registry.core.Planner;
+import io.dure.registry.core.Requests;
+import io.dure.rpc.PeerRequest.CallRegistry;
+import io.dure.rpc.PeerRequest.UserKafka.User;
+import io.dure.rpc.RegistryRequest;
+import io.dure.rpc.RegistryResponse;
+import io.dure.rpc.RegistryResponse.Failure;
+import io.dure.runtime.loop.Loop;
+import io.dure.runtime.partition.api.Partitions.Leadership;
+import io.dure.text.ProgramName;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes one authorized request to the registry's leader, through elections and through the creation
+ * of the topic. Confined to the client's event loop.
+ *
+ * <p>Reads and registrations are repeated after an attempt with an unknown outcome. Other changes
+ * are not, because a second deletion of the latest version would delete another one.
+ */
+final class RegistryCall {
+  /** The time within which an attempt may start. Some clients give up after 5 s. */
+  static final long LEADER_WAIT_MS = 4_000;
+
+  /** The time within which a leader that has accepted the request must respond. */
+  private static final long TIMEOUT_MS = 10_000;
+
+  private static final long MAX_PAUSE_MS = 150;
+  private static final Logger LOG = LoggerFactory.getLogger(RegistryCall.class);
+  private static final CallRegistry.Response LOST =
+      new CallRegistry.Response(Optional.empty(), true);
+
+  private final BrokerServices broker;
+  private final Cluster cluster;
+  private final RegistryHost host;
+  private final TopicCreator creator;
+  private final RegistryRequest<?> request;
+  private final RequestContext context;
+  private final Loop loop;
+  private final Consumer<RegistryResponse> done;
+  private final long startMs;
+  private long pauseMs = 5;
+  private boolean mayHaveChanged;
+
+  RegistryCall(
+      BrokerServices broker,
+      RegistryHost host,
+      TopicCreator creator,
+      RegistryRequest<?> request,
+      RequestContext context,
+      Consumer<RegistryResponse> done) {
+    this.broker = broker;
+    this.cluster = broker.cluster();
+    this.host = host;
+    this.creator = creator;
+    this.request = request;
+    this.context = context;
+    this.loop = context.loop();
+    this.done = done;
+    this.startMs = cluster.nowMs();
+  }
+
+  void start() {
+    if (RegistryTopic.served(cluster.image()).isPresent()) {
+      route();
+    } else {
+      // Another broker may have completed the first registration a moment ago.
+      cluster.awaitLatestMetadata(
+          loop,
+          isLatest -> {
+            if (isLatest) {
+              route();
+            } else {
+              retry();
+            }
+          });
+    }
+  }
+
+  private void route() {
+    ClusterImage image = cluster.image();
+    Optional<TopicImage> topic = image.topic(RegistryTopic.NAME);
+    if (RegistryTopic.served(image).isPresent()) {
+      var partition = new PartitionId(topic.orElseThrow().id(), 0);
+      cluster
+          .leaderForClients(partition)
+          .ifPresentOrElse(it -> new Attempt(partition, it).send(), this::retry);
+    } else if (topic.isPresent()) {
+      fail(Failure.STORE_FAILED, whyNotServed(TopicOwner.of(image, topic.get().id())));
+    } else if (Requests.adds(request)) {
+      FeatureLevel.RELEASE_0_5
+          .rejection(image)
+          .or(creator::create)
+          .ifPresentOrElse(it -> fail(Failure.STORE_FAILED, it), this::retry);
+    } else {
+      broker.blocking().execute(() -> Loop.reply(loop, done, answerWhileEmpty()));
+    }
+  }
+
+  private RegistryResponse answerWhileEmpty() {
+    try {
+      return Planner.answerWhileEmpty(request, broker.memory().state());
+    } catch (RuntimeException | StackOverflowError e) {
+      LOG.error("failed to handle a request of the schema registry", e);
+      return RegistryCore.BUG;
+    }
+  }
+
+  private static String whyNotServed(TopicOwner owner) {
+    return switch (owner) {
+      case MIRROR ->
+          "The topic _schemas is a read-only copy. Use the source's registry, or promote the mirror: %s mirror promote"
+              .formatted(ProgramName.DURE);
+      case RESTORE ->
+          "The topic _schemas is being restored. Wait until this is complete: %s backup status"
+              .formatted(ProgramName.DURE);
+      default ->
+          "The topic _schemas does not belong to the built-in registry. Stop any other registry that uses it, and then run: %s config set topic _schemas registry.enable=true"
+              .formatted(ProgramName.DURE);
+    };
+  }
+
+  /** One request to one leader. It is abandoned if another is elected, as after a freeze. */
+  private final class Attempt {
+    private final PartitionId partition;
+    private final Leadership leadership;
+    private Runnable cancelWatch = () -> {};
+    private boolean isOver;
+
+    Attempt(PartitionId partition, Leadership leadership) {
+      this.partition = partition;
+      this.leadership = leadership;
+    }
+
+    void send() {
+      Optional<User> user =
+          context.isFromNode()
+              ? Optional.empty()
+              : Optional.of(new User(context.principal(), context.clientHost()));
+      var call = new CallRegistry(user, request);
+      cancelWatch = loop.scheduleTimeout(MAX_PAUSE_MS, this::watch);
+      if (leadership.leader().equals(cluster.self())) {
+        host.call(call, context.access(), it -> Loop.reply(loop, this::end, it));
+      } else {
+        cluster
+            .requests()
+            .request(
+                leadership.leader(),
+                call,
+                startMs + TIMEOUT_MS,
+                loop,
+                it -> end(it.orElse(RegistryHost.NOT_SERVED)),
+                () -> end(LOST));
+      }
+    }
+
+    private void watch() {
+      boolean isReplaced =
+          cluster
+              .leaderForClients(partition)
+              .filter(it -> it.epoch() > leadership.epoch())
+              .isPresent();
+      if ((isReplaced && isRepeatable()) || cluster.nowMs() >= startMs + TIMEOUT_MS) {
+        end(LOST);
+      } else {
+        cancelWatch = loop.scheduleTimeout(MAX_PAUSE_MS, this::watch);
+      }
+    }
+
+    private void end(CallRegistry.Response response) {
+      if (!isOver) {
+        isOver = true;
+        cancelWatch.run();
+        mayHaveChanged |= response.mayHaveChanged() && !request.isRepeatable();
+        response.result().ifPresentOrElse(RegistryCall.this::complete, RegistryCall.this::retry);
+      }
+    }
+  }
+
+  private boolean isRepeatable() {
+    return request.isRepeatable() || request instanceof RegistryRequest.RegisterSchema;
+  }
+
+  /** An earlier attempt may have created the version, which the audit log must then show. */
+  private void complete(RegistryResponse response) {
+    done.accept(
+        mayHaveChanged && response instanceof RegistryResponse.Registered it
+            ? new RegistryResponse.Registered(it.entry(), true)
+            : response);
+  }
+
+  private void retry() {
+    if (cluster.nowMs() + pauseMs < startMs + LEADER_WAIT_MS
+        && (!mayHaveChanged || isRepeatable())) {
+      loop.schedule(pauseMs, this::start);
+      pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS);
+    } else if (mayHaveChanged) {
+      fail(
+          Failure.TIMEOUT, "The registry did not confirm the change, which may still take effect.");
+    } else {
+      fail(
+          Failure.NO_LEADER,
+          "The registry has no leader, or is overloaded. Try again, or run: %s doctor"
+              .formatted(ProgramName.DURE));
+    }
+  }
+
+  private void fail(int code, String message) {
+    done.accept(new Failure(code, message));
+  }
+}

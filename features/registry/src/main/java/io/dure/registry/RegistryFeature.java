@@ -1,0 +1,118 @@
+package io.dure.registry;
+
+import static io.dure.broker.operation.Permission.cluster;
+import static io.dure.broker.operation.Permission.topic;
+import static io.dure.security.AclOperation.ALTER;
+import static io.dure.security.AclOperation.ALTER_CONFIGS;
+import static io.dure.security.AclOperation.DELETE;
+import static io.dure.security.AclOperation.DESCRIBE;
+import static io.dure.security.AclOperation.WRITE;
+
+import io.dure.broker.ApiHandlers;
+import io.dure.broker.BrokerFeature;
+import io.dure.broker.BrokerServices;
+import io.dure.broker.operation.Operations;
+import io.dure.broker.operation.Permission;
+import io.dure.broker.request.Denial;
+import io.dure.broker.request.RequestContext;
+import io.dure.broker.security.Authorization;
+import io.dure.metadata.Access;
+import io.dure.metadata.RegistryTopic;
+import io.dure.registry.core.Requests;
+import io.dure.rpc.PeerRequest.CallRegistry;
+import io.dure.rpc.RegistryRequest;
+import io.dure.rpc.RegistryResponse;
+import io.dure.rpc.RegistryStatus;
+import io.dure.runtime.peer.RequestHandlers;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The schema registry as a part of the broker. Every broker accepts its requests. */
+public final class RegistryFeature implements BrokerFeature {
+  private final BrokerServices broker;
+  private final Authorization authorization;
+  private final RegistryHost host;
+  private final TopicCreator creator;
+
+  public RegistryFeature(BrokerServices broker, ApiHandlers handlers) {
+    this.broker = broker;
+    authorization = handlers.authorization();
+    host = new RegistryHost(broker);
+    creator = new TopicCreator(broker);
+  }
+
+  @Override
+  public void register(Operations table, RequestHandlers peers) {
+    broker.partitions().listen(RegistryTopic.NAME, host);
+    peers.register(CallRegistry.class, this::handleForwarded);
+    table.read(RegistryRequest.ReadRegistry.class, topic(DESCRIBE), this::handle);
+    change(
+        table,
+        RegistryRequest.RegisterSchema.class,
+        topic(WRITE)
+            .or(cluster(ALTER).when("to import"))
+            .and(topic(DESCRIBE).when("of a reference")));
+    change(
+        table,
+        RegistryRequest.DeleteSchemas.class,
+        topic(DELETE).or(cluster(ALTER).when("if permanent")));
+    change(
+        table,
+        RegistryRequest.AlterRegistryConfig.class,
+        topic(ALTER_CONFIGS).or(cluster(ALTER).when("if global")));
+    change(
+        table,
+        RegistryRequest.AlterRegistryMode.class,
+        topic(ALTER_CONFIGS).or(cluster(ALTER).when("if global, or IMPORT")));
+  }
+
+  private <Q extends RegistryRequest<RegistryResponse>> void change(
+      Operations table, Class<Q> type, Permission permission) {
+    table.<RegistryResponse, Q>change(
+        type,
+        permission,
+        (request, result, _) -> result.flatMap(it -> RegistryAccess.entry(request, it)),
+        this::handle);
+  }
+
+  @Override
+  public void start() {}
+
+  /** Returns the state of the registry if this broker has loaded it. Called on any thread. */
+  public Optional<RegistryStatus> status() {
+    return host.status();
+  }
+
+  private void handle(
+      RegistryRequest<?> request,
+      RequestContext context,
+      Consumer<RegistryResponse> done,
+      Consumer<Denial> rejected) {
+    Optional<RegistryResponse.Failure> invalid = Requests.failure(request);
+    if (invalid.isPresent()) {
+      done.accept(invalid.get());
+      return;
+    }
+    Optional<Denial> denial = RegistryAccess.denial(request, context.access());
+    if (denial.isPresent()) {
+      rejected.accept(denial.get());
+      return;
+    }
+    Consumer<RegistryResponse> respond =
+        response ->
+            RegistryAccess.denial(request, response, context.access())
+                .ifPresentOrElse(rejected, () -> done.accept(response));
+    new RegistryCall(broker, host, creator, request, context, respond).start();
+  }
+
+  private void handleForwarded(
+      CallRegistry call, Consumer<Optional<CallRegistry.Response>> respond) {
+    Optional<Access> access =
+        call.user().isEmpty()
+            ? Optional.of(Access.ALL)
+            : call.user().flatMap(it -> authorization.ofAdmin(it.principal(), it.host()));
+    access.ifPresentOrElse(
+        it -> host.call(call, it, response -> respond.accept(Optional.of(response))),
+        () -> respond.accept(Optional.of(RegistryHost.NOT_SERVED)));
+  }
+}

@@ -1,0 +1,168 @@
+package io.dure.registry.core;
+
+import io.dure.codec.MalformedData;
+import io.dure.registry.core.RegistryRecord.Key;
+import io.dure.registry.core.RegistryRecord.Level;
+import io.dure.registry.core.RegistryRecord.Version;
+import io.dure.rpc.RegistryRequest;
+import io.dure.rpc.RegistryResponse.Failure;
+import io.dure.rpc.RegistrySchema;
+import io.dure.rpc.RegistrySchema.Reference;
+import io.dure.schema.rules.ParseOptions;
+import io.dure.schema.rules.ParsedSchema;
+import io.dure.schema.rules.SchemaText;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** A schema that a client has sent, and its comparisons with the stored versions. */
+final class Candidate {
+  private static final int MAX_PROBLEMS = 10;
+
+  /** The client's schema, with resolved references and with its metadata and rules sorted. */
+  final RegistrySchema content;
+
+  private final RegistryState state;
+  private final Parser parser;
+  private final SchemaText text;
+  private final boolean normalize;
+  private final String fingerprint;
+
+  /**
+   * @param withDeleted whether it may refer to soft-deleted versions
+   */
+  Candidate(
+      Queries queries, Parser parser, RegistrySchema sent, boolean normalize, boolean withDeleted)
+      throws Rejection {
+    this.state = queries.state();
+    this.parser = parser;
+    this.normalize = normalize;
+    content =
+        new RegistrySchema(
+            sent.type(),
+            sent.text(),
+            resolve(queries, sent.references(), withDeleted),
+            sorted(sent.metadata(), "metadata"),
+            sorted(sent.ruleSet(), "ruleSet"));
+    text = Parser.textOf(state, content);
+    fingerprint = parser.fingerprint(text, normalize);
+  }
+
+  private static List<Reference> resolve(Queries queries, List<Reference> sent, boolean withDeleted)
+      throws Rejection {
+    List<Reference> resolved = new ArrayList<>();
+    Set<String> names = new HashSet<>();
+    for (Reference each : sent) {
+      if (!queries.mayRead(each.subject(), each.version())) {
+        throw Rejection.forbidden("the reference '" + each.name() + "'");
+      }
+      Optional<Version> found =
+          each.version() == RegistryRequest.LATEST
+              ? queries.state().latest(each.subject(), false)
+              : queries.state().version(Key.of(each.subject(), each.version()));
+      Version target =
+          found.filter(it -> withDeleted || !it.deleted()).orElseThrow(() -> Parser.missing(each));
+      var reference = new Reference(each.name(), each.subject(), target.number());
+      if (!names.add(each.name()) && !resolved.contains(reference)) {
+        throw Parser.invalid("two references have the name '" + each.name() + "'");
+      }
+      resolved.add(reference);
+    }
+    return List.copyOf(resolved);
+  }
+
+  private static Optional<String> sorted(Optional<String> json, String name) throws Rejection {
+    try {
+      return json.map(JsonTree::sorted);
+    } catch (MalformedData _) {
+      throw Parser.invalid("'" + name + "' must be a JSON object of fewer than 100 levels");
+    }
+  }
+
+  /** Returns the first of the versions that {@link #matches}. */
+  Optional<Version> findIn(List<Version> versions) throws Rejection {
+    for (Version version : versions) {
+      if (matches(version.schema())) {
+        return Optional.of(version);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Compares the normalized contents. Metadata and rules that the client omitted are ignored. */
+  boolean matches(StoredSchema stored) throws Rejection {
+    RegistrySchema other = stored.content;
+    if (!other.type().equals(content.type())
+        || (content.metadata().isPresent() && !content.metadata().equals(other.metadata()))
+        || (content.ruleSet().isPresent() && !content.ruleSet().equals(other.ruleSet()))
+        || !Set.copyOf(other.references()).equals(Set.copyOf(content.references()))) {
+      return false;
+    }
+    if (stored.fingerprint == null) {
+      try {
+        stored.fingerprint = parser.fingerprint(Parser.textOf(state, other), false);
+      } catch (Rejection e) {
+        rethrowUnlessInvalid(e);
+      }
+    }
+    return fingerprint.equals(stored.fingerprint);
+  }
+
+  /** Another registry may have stored a schema that this one cannot parse. */
+  private static void rethrowUnlessInvalid(Rejection rejection) throws Rejection {
+    if (rejection.failure().code() == Failure.STORE_FAILED) {
+      throw rejection;
+    }
+  }
+
+  ParsedSchema parse(boolean isLenient) throws Rejection {
+    return parser.parseAndKeep(text, new ParseOptions(isLenient, normalize));
+  }
+
+  /** Returns the versions with which a registration compares a schema, newest first. */
+  List<Version> predecessors(String subject, Level level) {
+    return level.isTransitive()
+        ? state.newestFirst(subject, false)
+        : state.latest(subject, false).stream().toList();
+  }
+
+  /**
+   * Returns why the parsed candidate is incompatible with these versions.
+   *
+   * @param warnings receives the compatible changes that alter the meaning of data
+   */
+  List<String> problems(
+      ParsedSchema parsed, List<Version> versions, Level level, Consumer<String> warnings)
+      throws Rejection {
+    List<String> problems = new ArrayList<>();
+    for (Version version : versions) {
+      if (level == Level.NONE || problems.size() >= MAX_PROBLEMS) {
+        break;
+      }
+      int number = version.number();
+      ParsedSchema old;
+      try {
+        old = parser.parse(Parser.textOf(state, version.schema().content), ParseOptions.LENIENT);
+      } catch (Rejection e) {
+        rethrowUnlessInvalid(e);
+        problems.add(
+            "Version %d cannot be compared. %s Delete that version, or set the subject's compatibility to NONE."
+                .formatted(number, e.getMessage()));
+        continue;
+      }
+      if (level.isBackward()) {
+        parsed.problemsReading(old).forEach(it -> problems.add(it.message(true, number)));
+      }
+      if (level.isForward()) {
+        old.problemsReading(parsed).forEach(it -> problems.add(it.message(false, number)));
+      }
+      if (version.equals(versions.getFirst())) {
+        parsed.warningsReading(old).forEach(warnings);
+      }
+    }
+    return problems.stream().limit(MAX_PROBLEMS).toList();
+  }
+}

@@ -1,0 +1,202 @@
+package io.dure.registry.core;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.dure.registry.core.RegistryRecord.Key;
+import io.dure.registry.core.RegistryRecord.Level;
+import io.dure.registry.core.RegistryRecord.Mode;
+import io.dure.registry.core.RegistryRecord.Version;
+import io.dure.rpc.RegistryQuery.FindSchema;
+import io.dure.rpc.RegistryQuery.TestSchema;
+import io.dure.rpc.RegistryRequest;
+import io.dure.rpc.RegistryRequest.RegisterSchema;
+import io.dure.rpc.RegistryResponse;
+import io.dure.rpc.RegistryResponse.Failure;
+import io.dure.rpc.RegistryResponse.Registered;
+import io.dure.rpc.RegistryResponse.Verdict;
+import io.dure.rpc.RegistrySchema;
+import io.dure.schema.rules.ParsedSchema;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Registers, imports, finds and tests the schemas that clients send.
+ *
+ * @param highestId new IDs are higher than this
+ */
+record Registrations(RegistryState state, Queries queries, Parser parser, long highestId) {
+  /** Escaping can make a record several times as large as its schema. */
+  static final int MAX_RECORD_BYTES = 5 << 19;
+
+  RegistryResponse find(FindSchema query) throws Rejection {
+    List<Version> versions = queries.existing(query.subject(), query.deleted());
+    return candidate(query.subject(), query.schema(), query.normalize(), true)
+        .findIn(versions)
+        .orElseThrow(() ->
+            new Rejection(
+                Failure.NO_SCHEMA,
+                "Schema not found in subject '%s'. Register it first.".formatted(query.subject())))
+        .entry();
+  }
+
+  Verdict test(TestSchema query) throws Rejection {
+    String subject = query.subject();
+    Candidate candidate = candidate(subject, query.schema(), query.normalize(), false);
+    Level level = state.config(subject).level().orElseThrow();
+    List<Version> versions;
+    if (query.version().isEmpty()) {
+      // The verdict predicts the registration, which returns an equal version without a check.
+      if (candidate.findIn(state.newestFirst(subject, false)).isPresent()) {
+        return new Verdict(List.of());
+      }
+      versions = candidate.predecessors(subject, level);
+    } else if (query.version().get() == RegistryRequest.LATEST) {
+      versions = state.latest(subject, false).stream().toList();
+    } else {
+      int number = query.version().get();
+      Optional<Version> live = state.version(Key.of(subject, number)).filter(it -> !it.deleted());
+      versions = List.of(live.orElseThrow(() -> Rejection.noVersion(number)));
+    }
+    return new Verdict(candidate.problems(candidate.parse(false), versions, level, _ -> {}));
+  }
+
+  Plan register(RegisterSchema request) throws Rejection {
+    String subject = request.subject();
+    Optional<Integer> id = Requests.importedId(request);
+    Optional<Integer> number = request.version().filter(it -> it > 0);
+    Changes.requireWritable(state, subject);
+    if (id.isPresent() != (state.mode(subject) == Mode.IMPORT)) {
+      throw new Rejection(
+          Failure.NOT_PERMITTED,
+          id.isPresent()
+              ? "Subject '%s' is not in the mode IMPORT. Omit the ID, or set that mode."
+                  .formatted(subject)
+              : "Subject '%s' is in the mode IMPORT. Give an ID, or set the mode READWRITE."
+                  .formatted(subject));
+    }
+    Candidate candidate = candidate(subject, request.schema(), request.normalize(), id.isPresent());
+    return id.isPresent()
+        ? importAs(subject, candidate, id.get(), number)
+        : add(subject, candidate, number);
+  }
+
+  private Candidate candidate(
+      String subject, RegistrySchema sent, boolean normalize, boolean withDeleted)
+      throws Rejection {
+    boolean isNormalized = normalize || state.config(subject).normalize().orElse(false);
+    return new Candidate(queries, parser, sent, isNormalized, withDeleted);
+  }
+
+  private Plan add(String subject, Candidate candidate, Optional<Integer> number) throws Rejection {
+    List<Version> live = state.newestFirst(subject, false);
+    Optional<Version> equal = candidate.findIn(live);
+    if (equal.isPresent() && number.orElse(equal.get().number()) == equal.get().number()) {
+      return unchanged(equal.get());
+    }
+    int next = nextVersion(subject);
+    if (number.orElse(next) != next) {
+      throw Parser.invalid("the next version is " + next + "; omit the version, or use that one");
+    }
+    ParsedSchema parsed = candidate.parse(false);
+    RegistrySchema sent = candidate.content;
+    Optional<RegistrySchema> previous = live.stream().findFirst().map(it -> it.schema().content);
+    var content =
+        new RegistrySchema(
+            sent.type(),
+            parsed.storedText(),
+            sent.references(),
+            sent.metadata().or(() -> previous.flatMap(RegistrySchema::metadata)),
+            sent.ruleSet().or(() -> previous.flatMap(RegistrySchema::ruleSet)));
+    Level level = state.config(subject).level().orElseThrow();
+    List<String> warnings = new ArrayList<>();
+    List<String> problems =
+        candidate.problems(
+            parsed,
+            candidate.predecessors(subject, level),
+            level,
+            it -> warnings.add("version %d of subject '%s': %s".formatted(next, subject, it)));
+    if (!problems.isEmpty()) {
+      throw new Rejection(
+          Failure.INCOMPATIBLE,
+          "The schema is incompatible with subject '%s', whose level is %s. %s"
+              .formatted(subject, level, String.join(" ", problems)));
+    }
+    Optional<StoredSchema> known =
+        state
+            .withDigest(StoredSchema.digestOf(content))
+            .map(Version::schema)
+            .filter(it -> it.content.equals(content))
+            .findFirst();
+    if (known.isEmpty() && highestId >= Integer.MAX_VALUE) {
+      throw new Rejection(Failure.NOT_PERMITTED, "The registry has used its highest ID.");
+    }
+    StoredSchema schema = known.orElseGet(() -> store((int) highestId + 1, content));
+    return added(new Version(Key.of(subject, next), schema, false), warnings);
+  }
+
+  private Plan importAs(String subject, Candidate candidate, int id, Optional<Integer> number)
+      throws Rejection {
+    if (id == 0) {
+      throw new Rejection(Failure.NOT_PERMITTED, "An ID must be positive.");
+    }
+    Optional<StoredSchema> known = state.uses(id).map(Version::schema).findFirst();
+    if (known.isPresent() && !candidate.matches(known.get())) {
+      throw new Rejection(
+          Failure.NOT_PERMITTED, "The ID " + id + " belongs to another schema. Use an unused ID.");
+    }
+    Optional<Version> existing =
+        number.isPresent()
+            ? state.version(Key.of(subject, number.get()))
+            : state.newestFirst(subject, false).stream()
+                .filter(it -> it.schema().id == id)
+                .findFirst();
+    if (existing.isPresent() && existing.get().schema().id != id) {
+      throw new Rejection(
+          candidate.matches(existing.get().schema()) ? Failure.ID_DIFFERS : Failure.NOT_PERMITTED,
+          "Version %d of subject '%s' exists with the ID %d. Use an unused version."
+              .formatted(existing.get().number(), subject, existing.get().schema().id));
+    }
+    if (existing.isPresent() && !existing.get().deleted()) {
+      return unchanged(existing.get());
+    }
+    StoredSchema schema =
+        known.isPresent()
+            ? known.get()
+            : store(id, candidate.content.withText(candidate.parse(true).storedText()));
+    var key = Key.of(subject, number.isPresent() ? number.get() : nextVersion(subject));
+    return added(new Version(key, schema, false), List.of());
+  }
+
+  /** The digest ignores the type, and can collide. Such content gets a GUID that is still free. */
+  private StoredSchema store(int id, RegistrySchema content) {
+    UUID guid = StoredSchema.digestOf(content);
+    while (state.withDigest(guid).anyMatch(it -> !it.schema().content.equals(content))) {
+      guid = UUID.nameUUIDFromBytes((guid + "/" + id).getBytes(UTF_8));
+    }
+    return new StoredSchema(id, content, Optional.of(guid));
+  }
+
+  private int nextVersion(String subject) throws Rejection {
+    int last = state.latest(subject, true).map(Version::number).orElse(0);
+    if (last == Integer.MAX_VALUE) {
+      throw new Rejection(Failure.INVALID_VERSION, "The subject has used its highest version.");
+    }
+    return last + 1;
+  }
+
+  private static Plan unchanged(Version version) {
+    return new Plan(new Registered(version.entry(), false));
+  }
+
+  private static Plan added(Version version, List<String> warnings) throws Rejection {
+    if (RecordCodec.encode(version.key(), version).getBytes(UTF_8).length > MAX_RECORD_BYTES) {
+      throw new Rejection(
+          Failure.TOO_LARGE,
+          "The schema is too large to be stored. Move some of its types into references.");
+    }
+    return new Plan(
+        new Registered(version.entry(), true), List.of(RegistryRecord.of(version)), warnings);
+  }
+}

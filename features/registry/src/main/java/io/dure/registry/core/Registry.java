@@ -1,0 +1,285 @@
+package io.dure.registry.core;
+
+import io.dure.codec.MalformedData;
+import io.dure.coordinator.CoordinatorCommand;
+import io.dure.coordinator.Decision;
+import io.dure.memory.Budget;
+import io.dure.memory.MemoryBudget;
+import io.dure.memory.MemoryBudget.Growth;
+import io.dure.registry.core.RegistryRecord.Key;
+import io.dure.registry.core.RegistryRecord.Version;
+import io.dure.rpc.RegistryQuery;
+import io.dure.rpc.RegistryRequest;
+import io.dure.rpc.RegistryRequest.ReadRegistry;
+import io.dure.rpc.RegistryResponse;
+import io.dure.rpc.RegistryResponse.Entry;
+import io.dure.rpc.RegistryResponse.Failure;
+import io.dure.rpc.RegistryStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * The core of the schema registry. It is confined to the event loop of its partition, and leaves
+ * all parsing to {@link Job jobs}, which the host runs on other threads.
+ *
+ * <p>Changes and the requests that contain a schema are decided by the {@link Planner}, one at a
+ * time. The state changes only between these jobs, so a job reads it without a lock, and its plan
+ * is never stale. Other reads are answered immediately. Protobuf descriptors have a second queue,
+ * whose jobs do not read the state.
+ */
+public final class Registry {
+  /** The heap of a waiting request, without its schema. */
+  private static final int WAITING_BYTES = 1_000;
+
+  public sealed interface Command extends CoordinatorCommand<Reply> {}
+
+  /**
+   * A request that has passed {@link Requests#failure}.
+   *
+   * @param client identifies the sender's place in the queues
+   * @param mayDescribe whether the sender may describe a subject; called on any thread
+   * @param deadlineMs the monotonic time after which its job is not started
+   */
+  public record Call(
+      RegistryRequest<?> request, String client, Predicate<String> mayDescribe, long deadlineMs)
+      implements Command {
+    @Override
+    public String toString() {
+      return request.getClass().getSimpleName();
+    }
+  }
+
+  private record Done(Job job, Plan plan) implements Command {
+    @Override
+    public String toString() {
+      return "the result of " + job.call;
+    }
+  }
+
+  /**
+   * @param response empty if the request was not executed, because too many are waiting
+   * @param needsLeadership whether a former leader might give this response wrongly
+   */
+  public record Reply(Optional<RegistryResponse> response, boolean needsLeadership) {}
+
+  /** A record to append. */
+  public record Text(String key, Optional<String> value) {}
+
+  public sealed interface Effect {}
+
+  /** A line for the broker's log. */
+  public record Warning(String text) implements Effect {}
+
+  /** Work for another thread. The host passes its result to {@link #decide}, exactly once. */
+  public static final class Job implements Effect {
+    private final long ticket;
+    private final Call call;
+    private final JobQueue<Job> queue;
+    private final long bytes;
+    private final Supplier<Plan> work;
+
+    private Job(long ticket, Call call, JobQueue<Job> queue, long bytes, Supplier<Plan> work) {
+      this.ticket = ticket;
+      this.call = call;
+      this.queue = queue;
+      this.bytes = bytes;
+      this.work = work;
+    }
+
+    public Command run() {
+      return new Done(this, work.get());
+    }
+
+    /** Returns the result of a job that could not complete. */
+    public Command failed(Failure failure) {
+      return new Done(this, new Plan(failure));
+    }
+  }
+
+  private final MemoryBudget memory;
+  private final RegistryState state;
+  private final Planner planner;
+  private final Parser serializer;
+  private final JobQueue<Job> plans = new JobQueue<>();
+  private final JobQueue<Job> descriptors = new JobQueue<>();
+  private final List<Text> records = new ArrayList<>();
+  private final List<Decision.Reply<Reply>> replies = new ArrayList<>();
+  private final List<Effect> effects = new ArrayList<>();
+  private long skippedRecords;
+  private Optional<String> firstSkipped = Optional.empty();
+
+  /**
+   * @param hasCopies whether the cluster has mirrored or restored topics
+   * @param memory the budget of the state and of the waiting requests
+   * @param parsing the budget of the jobs
+   */
+  public Registry(String topicId, boolean hasCopies, MemoryBudget memory, MemoryBudget parsing) {
+    this.memory = memory;
+    state = new RegistryState(memory);
+    planner = new Planner(state, topicId, hasCopies, parsing);
+    serializer = new Parser(parsing);
+  }
+
+  /** Applies a record of the log, or counts it as skipped. */
+  public void replay(long offset, String key, Optional<String> value) {
+    try {
+      Optional<RegistryRecord> record = RecordCodec.decode(key, value, it -> skip(offset, it));
+      if (record.flatMap(RegistryRecord::value).orElse(null) instanceof Version version
+          && conflicts(version)) {
+        skip(offset, "another version has the ID " + version.schema().id + " with other content");
+      }
+      record.ifPresent(state::apply);
+    } catch (MalformedData e) {
+      if (value.isPresent()) {
+        skip(offset, String.valueOf(e.getMessage()));
+      }
+    }
+  }
+
+  private boolean conflicts(Version version) {
+    return state
+        .uses(version.schema().id)
+        .filter(it -> !it.key().equals(version.key()))
+        .limit(1)
+        .anyMatch(it -> !it.schema().content.equals(version.schema().content));
+  }
+
+  private void skip(long offset, String reason) {
+    skippedRecords++;
+    firstSkipped = firstSkipped.or(() -> Optional.of("offset " + offset + ": " + reason));
+  }
+
+  public RegistryStatus status() {
+    return new RegistryStatus(
+        state.subjectCount(), state.versionCount(), skippedRecords, firstSkipped);
+  }
+
+  public Decision<Text, Reply, Effect> decide(long ticket, Command command, long nowMs) {
+    switch (command) {
+      case Call call -> accept(ticket, call);
+      case Done(Job job, Plan plan) -> {
+        finish(job);
+        if (job.queue == plans) {
+          commit(job.ticket, job.call, plan);
+        } else {
+          reply(job.ticket, job.call, plan.response());
+        }
+      }
+    }
+    startNext(plans, nowMs);
+    startNext(descriptors, nowMs);
+    var decision = new Decision<>(records, replies, effects);
+    List.of(records, replies, effects).forEach(List::clear);
+    return decision;
+  }
+
+  private void accept(long ticket, Call call) {
+    RegistryRequest<?> request = call.request();
+    long schemaBytes = Requests.schemaOf(request).map(StoredSchema::heapBytes).orElse(0L);
+    if (request instanceof ReadRegistry(RegistryQuery query) && schemaBytes == 0) {
+      try {
+        respond(ticket, call, new Queries(state, call.mayDescribe()).answer(query));
+      } catch (Rejection e) {
+        reply(ticket, call, e.failure());
+      }
+    } else {
+      enqueue(
+          new Job(
+              ticket,
+              call,
+              plans,
+              WAITING_BYTES + schemaBytes,
+              () -> planner.plan(request, call.mayDescribe())));
+    }
+  }
+
+  private void enqueue(Job job) {
+    if (memory.admit(Growth.OPERATION, job.bytes)) {
+      memory.add(job.bytes);
+      job.queue.add(job.call.client(), job);
+    } else {
+      replies.add(new Decision.Reply<>(job.ticket, new Reply(Optional.empty(), false)));
+    }
+  }
+
+  private void startNext(JobQueue<Job> queue, long nowMs) {
+    for (Optional<Job> next = queue.start(); next.isPresent(); next = queue.start()) {
+      Job job = next.get();
+      if (nowMs < job.call.deadlineMs()) {
+        effects.add(job);
+      } else {
+        finish(job);
+        replies.add(new Decision.Reply<>(job.ticket, new Reply(Optional.empty(), false)));
+      }
+    }
+  }
+
+  private void finish(Job job) {
+    job.queue.finish();
+    memory.release(job.bytes);
+  }
+
+  private void commit(long ticket, Call call, Plan plan) {
+    if (plan.records().isEmpty()) {
+      respond(ticket, call, plan.response());
+      return;
+    }
+    if (Requests.adds(call.request()) && !memory.admit(Growth.NEW, growthOf(plan))) {
+      String reason = "The registry is full. " + Budget.REGISTRY.advice();
+      reply(ticket, call, new Failure(Failure.STORE_FAILED, reason));
+      return;
+    }
+    for (RegistryRecord record : plan.records()) {
+      state.apply(record);
+      records.add(
+          new Text(
+              record.spelling(), record.value().map(it -> RecordCodec.encode(record.key(), it))));
+    }
+    plan.warnings().forEach(it -> effects.add(new Warning(it)));
+    // The commit of the records proves the leadership.
+    replies.add(new Decision.Reply<>(ticket, new Reply(Optional.of(plan.response()), false)));
+  }
+
+  /** A global setting needs no room, so that a full registry can be made writable and emptied. */
+  private long growthOf(Plan plan) {
+    RegistryRecord last = plan.records().getLast();
+    Key key = last.key();
+    if (last.value().orElse(null) instanceof Version version) {
+      return RegistryState.heapBytes(key) + StoredSchema.heapBytes(version.schema().content);
+    }
+    return key.subject().isEmpty() || state.hasSetting(key) ? 0 : RegistryState.heapBytes(key);
+  }
+
+  /** Replies, after the Protobuf schemas of the response are serialized if the client asks. */
+  private void respond(long ticket, Call call, RegistryResponse response) {
+    try {
+      Optional<Descriptors> wanted = Descriptors.of(state, call.request(), response);
+      if (wanted.isPresent()) {
+        Descriptors it = wanted.get();
+        enqueue(
+            new Job(
+                ticket,
+                call,
+                descriptors,
+                WAITING_BYTES + it.heapBytes(),
+                () -> it.serialize(serializer)));
+      } else {
+        reply(ticket, call, response);
+      }
+    } catch (Rejection e) {
+      reply(ticket, call, e.failure());
+    }
+  }
+
+  /** The content of an ID never changes, so even a former leader may return it. */
+  private void reply(long ticket, Call call, RegistryResponse response) {
+    boolean isKnownId =
+        response instanceof Entry
+            && call.request() instanceof ReadRegistry(RegistryQuery query)
+            && (query instanceof RegistryQuery.GetById || query instanceof RegistryQuery.GetByGuid);
+    replies.add(new Decision.Reply<>(ticket, new Reply(Optional.of(response), !isKnownId)));
+  }
+}

@@ -1,0 +1,293 @@
+package io.dure.registry.core;
+
+import static io.dure.registry.core.RegistryRecord.GLOBAL;
+
+import io.dure.memory.MemoryBudget;
+import io.dure.registry.core.RegistryRecord.Cleared;
+import io.dure.registry.core.RegistryRecord.Config;
+import io.dure.registry.core.RegistryRecord.Counter;
+import io.dure.registry.core.RegistryRecord.DeletedUpTo;
+import io.dure.registry.core.RegistryRecord.Key;
+import io.dure.registry.core.RegistryRecord.Mode;
+import io.dure.registry.core.RegistryRecord.Type;
+import io.dure.registry.core.RegistryRecord.Value;
+import io.dure.registry.core.RegistryRecord.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedCollection;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * The versions and settings that result from the records. Applying a record parses no schema.
+ * Several threads may read the state while no record is applied.
+ */
+final class RegistryState {
+  /** The heap of a map entry with its key, and of an index entry, without their strings. */
+  private static final int ENTRY_BYTES = 130;
+
+  private static final int INDEX_BYTES = 64;
+
+  private final MemoryBudget memory;
+  private final NavigableMap<Key, Version> versions = new TreeMap<>();
+  private final NavigableMap<Key, Value> settings = new TreeMap<>();
+  private final Index<Integer> byId = new Index<>();
+  private final Index<UUID> byDigest = new Index<>();
+  private final Index<Key> byReference = new Index<>();
+
+  /** The other spellings under which the log has values. Each needs its own tombstone. */
+  private final NavigableSet<Link<Key, String>> spellings = new TreeSet<>();
+
+  /** The keys that are deleted, but would reappear if compaction removed what deleted them. */
+  private final NavigableSet<Key> orphans = new TreeSet<>();
+
+  private int subjects;
+  private long highestId;
+  private Optional<String> topicId = Optional.empty();
+
+  private record Link<A extends Comparable<A>, B extends Comparable<B>>(A from, B to)
+      implements Comparable<Link<A, B>> {
+    @Override
+    public int compareTo(Link<A, B> other) {
+      int order = from.compareTo(other.from);
+      return order != 0 ? order : to.compareTo(other.to);
+    }
+  }
+
+  /** The versions that have a property, in their usual order. */
+  private final class Index<P extends Comparable<P>> {
+    private final NavigableSet<Link<P, Key>> links = new TreeSet<>();
+
+    void set(P property, Key key, boolean isPresent) {
+      var link = new Link<>(property, key);
+      if (isPresent ? links.add(link) : links.remove(link)) {
+        memory.add(isPresent ? INDEX_BYTES : -INDEX_BYTES);
+      }
+    }
+
+    Stream<Version> find(P property) {
+      return targets(links, property, Key.of(GLOBAL, 0))
+          .map(it -> Objects.requireNonNull(versions.get(it)));
+    }
+  }
+
+  /** Steps from link to link, because a stream of a subset first counts its elements. */
+  private static <A extends Comparable<A>, B extends Comparable<B>> Stream<B> targets(
+      NavigableSet<Link<A, B>> links, A from, B lowest) {
+    return Stream.iterate(
+            links.ceiling(new Link<>(from, lowest)),
+            it -> it != null && it.from.equals(from),
+            links::higher)
+        .map(Link::to);
+  }
+
+  RegistryState(MemoryBudget memory) {
+    this.memory = memory;
+  }
+
+  void apply(RegistryRecord record) {
+    Key key = record.key();
+    trackSpelling(record);
+    switch (record.value().orElse(null)) {
+      case null -> remove(key);
+      case Version version -> put(version);
+      case Config _, Mode _ -> {
+        remove(key);
+        settings.put(key, record.value().get());
+        memory.add(heapBytes(key));
+      }
+      case DeletedUpTo(int last) ->
+          List.copyOf(versionsOf(key.subject())).stream()
+              .filter(it -> it.number() <= last)
+              .forEach(it -> versions.put(it.key(), it.softDeleted()));
+      case Cleared _ -> {
+        for (Version each : in(key.subject()).stream().filter(Version::deleted).toList()) {
+          remove(each.key());
+          setOrphan(each.key(), true);
+        }
+      }
+      case Counter counter -> {
+        highestId = Math.max(highestId, counter.highestId());
+        topicId = Optional.of(counter.topicId());
+      }
+    }
+  }
+
+  private void trackSpelling(RegistryRecord record) {
+    boolean isUsual = record.spelling().equals(RecordCodec.spelling(record.key()));
+    boolean hasValue = record.value().isPresent();
+    var link = new Link<>(record.key(), record.spelling());
+    if (!isUsual && (hasValue ? spellings.add(link) : spellings.remove(link))) {
+      long bytes = ENTRY_BYTES + 2L * record.spelling().length();
+      memory.add(hasValue ? bytes : -bytes);
+    }
+    setOrphan(
+        record.key(), !hasValue && (!isUsual || spellingsOf(record.key()).findAny().isPresent()));
+  }
+
+  private void setOrphan(Key key, boolean isOrphan) {
+    if (isOrphan ? orphans.add(key) : orphans.remove(key)) {
+      memory.add(isOrphan ? heapBytes(key) : -heapBytes(key));
+    }
+  }
+
+  private void put(Version read) {
+    StoredSchema schema = read.schema();
+    remove(read.key());
+    Optional<StoredSchema> shared =
+        uses(schema.id)
+            .map(Version::schema)
+            .filter(it -> it.content.equals(schema.content))
+            .findFirst();
+    var version = new Version(read.key(), shared.orElse(schema), read.deleted());
+    subjects += versionsOf(version.subject()).isEmpty() ? 1 : 0;
+    versions.put(version.key(), version);
+    index(version, true);
+    memory.add(
+        heapBytes(version.key()) + (shared.isEmpty() ? StoredSchema.heapBytes(schema.content) : 0));
+    highestId = Math.max(highestId, schema.id);
+  }
+
+  private void remove(Key key) {
+    Version version = versions.remove(key);
+    if (version != null || settings.remove(key) != null) {
+      memory.release(heapBytes(key));
+    }
+    if (version != null) {
+      StoredSchema schema = version.schema();
+      index(version, false);
+      subjects -= versionsOf(key.subject()).isEmpty() ? 1 : 0;
+      if (uses(schema.id).noneMatch(it -> it.schema().equals(schema))) {
+        memory.release(StoredSchema.heapBytes(schema.content));
+      }
+    }
+  }
+
+  private void index(Version version, boolean isPresent) {
+    StoredSchema schema = version.schema();
+    byId.set(schema.id, version.key(), isPresent);
+    byDigest.set(schema.digest, version.key(), isPresent);
+    byDigest.set(schema.guid, version.key(), isPresent);
+    schema
+        .content
+        .references()
+        .forEach(
+            it -> byReference.set(Key.of(it.subject(), it.version()), version.key(), isPresent));
+  }
+
+  static long heapBytes(Key key) {
+    return ENTRY_BYTES + StoredSchema.heapBytes(key.subject());
+  }
+
+  /** Returns the tombstones that delete a key. The usual spelling is the last. */
+  List<RegistryRecord> tombstones(Key key) {
+    return Stream.concat(spellingsOf(key), Stream.of(RecordCodec.spelling(key)))
+        .map(it -> new RegistryRecord(key, it, Optional.empty()))
+        .toList();
+  }
+
+  private Stream<String> spellingsOf(Key key) {
+    return targets(spellings, key, "");
+  }
+
+  /** Returns the tombstones that another registry has omitted. */
+  List<RegistryRecord> missingTombstones() {
+    List<RegistryRecord> records = new ArrayList<>();
+    orphans.forEach(it -> records.addAll(tombstones(it)));
+    return records;
+  }
+
+  Optional<Version> version(Key key) {
+    return Optional.ofNullable(versions.get(key));
+  }
+
+  /** Returns a view of the versions of a subject, oldest first, including soft-deleted ones. */
+  SequencedCollection<Version> versionsOf(String subject) {
+    return versions
+        .subMap(Key.of(subject, 0), true, Key.of(subject, Integer.MAX_VALUE), true)
+        .sequencedValues();
+  }
+
+  /** Returns the versions of a subject, newest first. */
+  List<Version> newestFirst(String subject, boolean withDeleted) {
+    return versionsOf(subject).reversed().stream()
+        .filter(it -> withDeleted || !it.deleted())
+        .toList();
+  }
+
+  Optional<Version> latest(String subject, boolean withDeleted) {
+    for (Version version : versionsOf(subject).reversed()) {
+      if (withDeleted || !version.deleted()) {
+        return Optional.of(version);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the versions of a subject, or all for {@link RegistryRecord#GLOBAL}. */
+  SequencedCollection<Version> in(String scope) {
+    return scope.equals(GLOBAL) ? versions.sequencedValues() : versionsOf(scope);
+  }
+
+  Optional<Version> after(Key key) {
+    return Optional.ofNullable(versions.higherEntry(key)).map(it -> it.getValue());
+  }
+
+  Stream<Version> uses(int id) {
+    return byId.find(id);
+  }
+
+  /** Returns the versions with this digest or GUID. */
+  Stream<Version> withDigest(UUID digest) {
+    return byDigest.find(digest);
+  }
+
+  Stream<Version> referrers(Version version) {
+    return byReference.find(version.key());
+  }
+
+  boolean hasSetting(Key key) {
+    return settings.containsKey(key);
+  }
+
+  Optional<Config> ownConfig(String subject) {
+    return Optional.ofNullable((Config) settings.get(new Key(Type.CONFIG, subject)));
+  }
+
+  Config config(String subject) {
+    Config global = ownConfig(GLOBAL).orElse(Config.NONE).or(Config.DEFAULT);
+    return ownConfig(subject).orElse(Config.NONE).or(global);
+  }
+
+  Optional<Mode> ownMode(String subject) {
+    return Optional.ofNullable((Mode) settings.get(new Key(Type.MODE, subject)));
+  }
+
+  Mode mode(String subject) {
+    return ownMode(subject).or(() -> ownMode(GLOBAL)).orElse(Mode.READWRITE);
+  }
+
+  /** Returns the highest ID that the log shows to have been used, or 0. */
+  long highestId() {
+    return highestId;
+  }
+
+  /** Returns the topic that the latest {@link Counter} names. */
+  Optional<String> topicId() {
+    return topicId;
+  }
+
+  int subjectCount() {
+    return subjects;
+  }
+
+  int versionCount() {
+    return versions.size();
+  }
+}
