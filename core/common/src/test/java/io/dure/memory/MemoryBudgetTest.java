@@ -25,20 +25,39 @@ class MemoryBudgetTest {
 
   @Test
   void allBudgetsAndTheReplicationCacheFitTheHeap() {
-    long sum = budgets.usage().stream().mapToLong(MemoryUse::limitBytes).sum();
+    long sum =
+        budgets.state().limitBytes()
+            + budgets.usage().stream()
+                .filter(it -> !it.budget().isState)
+                .mapToLong(MemoryUse::limitBytes)
+                .sum();
     assertThat(sum + HEAP / 32).isLessThan(HEAP);
   }
 
   @ParameterizedTest
-  @EnumSource(Budget.class)
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "REGISTRY")
   void budgetIsAvailableWhileAllOthersAreFullAndIsALimit(Budget budget) {
-    for (MemoryUse other : budgets.usage()) {
-      budgets.of(other.budget()).add(other.budget() == budget ? 0 : other.limitBytes());
-    }
+    fillAllExcept(budget, Budget.REGISTRY);
     MemoryBudget memory = budgets.of(budget);
 
     assertThat(memory.tryReserve(Growth.OPERATION, memory.limitBytes())).isTrue();
     assertThat(memory.tryReserve(Growth.OPERATION, 1)).isFalse();
+  }
+
+  @Test
+  void registryUsesOnlyWhatTheOtherStateLeavesFree() {
+    fillAllExcept(Budget.QUEUES, Budget.REGISTRY);
+    MemoryBudget registry = budgets.of(Budget.REGISTRY);
+
+    assertThat(registry.tryReserve(Growth.OPERATION, budgets.of(Budget.QUEUES).limitBytes()))
+        .isTrue();
+    assertThat(registry.tryReserve(Growth.OPERATION, 1)).isFalse();
+  }
+
+  private void fillAllExcept(Budget one, Budget other) {
+    budgets.usage().stream()
+        .filter(it -> it.budget() != one && it.budget() != other)
+        .forEach(it -> budgets.of(it.budget()).add(it.limitBytes()));
   }
 
   @ParameterizedTest

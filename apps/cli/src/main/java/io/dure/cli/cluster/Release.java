@@ -21,7 +21,8 @@ enum Release {
       "retention that counts a restored record as no older than its restore",
       "retention that does not count the time during which a topic was deleted",
       "committed offsets that are stored under their topic's current name, and hidden from lag monitors while it is deleted",
-      "clean shutdowns that remain clean after a change of the files' owner or mode");
+      "clean shutdowns that remain clean after a change of the files' owner or mode",
+      "the built-in schema registry, and the topic setting registry.enable");
 
   private static final Pattern VERSION = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})\\.");
 
