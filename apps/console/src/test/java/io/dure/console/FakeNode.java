@@ -56,6 +56,7 @@ import io.dure.rpc.NodeStatus;
 import io.dure.rpc.PartitionPage.Ends;
 import io.dure.rpc.PartitionPage.Range;
 import io.dure.rpc.QueueReport;
+import io.dure.rpc.RegistryStatus;
 import io.dure.rpc.RequestCodec;
 import io.dure.rpc.SampleMirrors;
 import io.dure.rpc.TopicProducer;
@@ -136,6 +137,7 @@ public final class FakeNode
   public volatile Map<NodeId, CompactionBacklog> compaction = Map.of();
   public volatile Map<NodeId, List<String>> failedReplicas = Map.of();
   public volatile Map<NodeId, List<CorruptRange>> corruptRanges = Map.of();
+  public volatile Optional<RegistryStatus> registry = Optional.empty();
   public volatile Map<NodeId, Integer> keptDirectories = Map.of();
   public volatile Map<NodeId, Long> clocksAheadMs = Map.of();
 
@@ -260,6 +262,11 @@ public final class FakeNode
   @Override
   public ClusterImage image() {
     return image;
+  }
+
+  @Override
+  public Optional<RegistryStatus> registry() {
+    return registry;
   }
 
   @Override
@@ -442,7 +449,8 @@ public final class FakeNode
         Optional.ofNullable(compaction.get(node)),
         corruptRanges.getOrDefault(node, List.of()),
         Optional.ofNullable(keptDirectories.get(node)),
-        Optional.empty());
+        Optional.empty(),
+        registry.filter(_ -> node.equals(self())));
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.dure.base.Clock;
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
 import io.dure.broker.ApiHandlers;
+import io.dure.broker.BrokerAssembly;
 import io.dure.broker.NodeClient;
 import io.dure.broker.operation.Operations;
 import io.dure.config.ConfigException;
@@ -15,6 +16,7 @@ import io.dure.http.ConsoleSettings;
 import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.net.peer.PeerLinks;
+import io.dure.registry.RegistryFeature;
 import io.dure.runtime.Node;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.runtime.storage.FileDisk;
@@ -49,7 +51,7 @@ final class NodeConsole {
   /**
    * @param listeners the listeners whose certificates and users the console shares
    * @param node empty until the node has started
-   * @param handlers empty until the node accepts requests
+   * @param broker empty until the node accepts requests
    */
   NodeConsole(
       Config config,
@@ -61,8 +63,9 @@ final class NodeConsole {
       Clock clock,
       MemoryBudget memory,
       Supplier<Optional<Node>> node,
-      Supplier<Optional<ApiHandlers>> handlers) {
+      Supplier<Optional<BrokerAssembly>> broker) {
     this.config = config;
+    Supplier<Optional<ApiHandlers>> handlers = () -> broker.get().map(BrokerAssembly::handlers);
     var access = new ConsoleAccess(config, listeners.securities(), listeners.users());
     this.tls = access.tls();
     this.login = access.login(handlers);
@@ -71,6 +74,7 @@ final class NodeConsole {
             self,
             node,
             handlers,
+            () -> broker.get().flatMap(it -> it.feature(RegistryFeature.class).status()),
             threads.loops(),
             threads.sockets(),
             threads.flusher(),

@@ -5,6 +5,7 @@ import io.dure.broker.BrokerAssembly;
 import io.dure.model.QueueProblem;
 import io.dure.net.peer.PeerLinks;
 import io.dure.net.tls.Tls;
+import io.dure.registry.RegistryFeature;
 import io.dure.rpc.CompactionBacklog;
 import io.dure.rpc.NodeStatus;
 import io.dure.runtime.Node;
@@ -98,6 +99,7 @@ record NodeStatusReader(
             .limit(NodeStatus.MAX_LISTED)
             .toList(),
         Optional.of((int) dataDirectory.list("").stream().filter(StrayDirectories::isKept).count()),
-        registryUrl.get());
+        registryUrl.get(),
+        broker.get().flatMap(it -> it.feature(RegistryFeature.class).status()));
   }
 }

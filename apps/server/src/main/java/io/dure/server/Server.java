@@ -182,7 +182,7 @@ final class Server {
             clock,
             memory.of(Budget.CONSOLE),
             () -> node,
-            () -> broker.map(BrokerAssembly::handlers));
+            () -> broker);
     listeners.bind(threads.sockets(), peers);
     addresses = listeners.addresses(identity.node());
     identity.advertise(addresses.main(), addresses.clientListeners());

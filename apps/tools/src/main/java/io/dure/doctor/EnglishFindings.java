@@ -181,6 +181,11 @@ final class EnglishFindings {
                   + " metadata does not know.",
               "Their names end in .kept, and they may have the only copy of their records. Save the"
                   + " records that you need, and then remove them from the data directory.");
+      case REGISTRY_RECORDS_SKIPPED ->
+          new FindingText(
+              "The schema registry ignores {count} {count:record|records} of _schemas, entirely or in part. The first is at {first}.",
+              "Another registry has written them, and their schemas or settings are missing. Read them in"
+                  + " the topic, and import the schemas that clients still need.");
       case DISK_LOW ->
           new FindingText(
               "Broker {broker} is rejecting writes, or soon will, because its disk has only"

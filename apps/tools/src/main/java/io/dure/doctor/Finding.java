@@ -47,6 +47,7 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     REPLICA_FAILED,
     REPLICA_CORRUPT,
     DIRECTORIES_KEPT,
+    REGISTRY_RECORDS_SKIPPED,
     DISK_LOW,
     DISK_FULL,
     REPLICAS_WAIT_FOR_SPACE,

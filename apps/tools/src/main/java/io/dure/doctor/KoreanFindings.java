@@ -155,6 +155,10 @@ final class KoreanFindings {
           new FindingText(
               "복구된 메타데이터에 없는 파티션 디렉터리가 브로커 {broker}에 {count}개 있습니다.",
               "이름이 .kept로 끝나며, 해당 레코드의 유일한 사본일 수 있습니다. 필요한 레코드를 저장한 뒤" + " 데이터 디렉터리에서 제거하세요.");
+      case REGISTRY_RECORDS_SKIPPED ->
+          new FindingText(
+              "스키마 레지스트리가 _schemas의 레코드 {count}개를 전부 또는 일부 무시합니다. 첫 번째: {first}.",
+              "다른 레지스트리가 기록한 것이며, 해당 스키마나 설정은 빠져 있습니다. 토픽에서 읽고," + " 클라이언트에 아직 필요한 스키마를 가져오세요.");
       case DISK_LOW ->
           new FindingText(
               "디스크 여유 공간이 {mib} MiB뿐이어서 {broker}번 브로커가 쓰기를 거부하고" + " 있거나 곧 거부합니다({folder}).",

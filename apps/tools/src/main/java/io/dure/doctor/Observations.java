@@ -6,6 +6,7 @@ import io.dure.model.LinkFailure;
 import io.dure.model.MirrorProblem;
 import io.dure.model.QueueProblem;
 import io.dure.rpc.CorruptRange;
+import io.dure.rpc.RegistryStatus;
 import io.dure.text.QuotaWait;
 import java.util.List;
 import java.util.Map;
@@ -117,6 +118,7 @@ public record Observations(
    *     without TLS
    * @param openToAll whether any remote client has unrestricted access
    * @param keptDirectories the number of directories that it keeps after a recovery of the metadata
+   * @param registry present if it serves the schema registry
    */
   public record Broker(
       int id,
@@ -132,7 +134,8 @@ public record Observations(
       Optional<Long> certificateLeftMs,
       boolean openToAll,
       List<CorruptRange> corruptRanges,
-      int keptDirectories) {
+      int keptDirectories,
+      Optional<RegistryStatus> registry) {
     public Broker {
       corruptRanges = List.copyOf(corruptRanges);
       failedReplicas = List.copyOf(failedReplicas);

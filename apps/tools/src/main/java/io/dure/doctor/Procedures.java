@@ -82,6 +82,7 @@ public final class Procedures {
       case MIRROR_PROMOTION_BLOCKED -> "docs/reference/mirror.md#promotion";
       case MIRROR_NOT_COPIED -> "docs/reference/mirror.md#accepting-differences";
       case RECORDS_UNREADABLE, REPLICA_CORRUPT -> "docs/operate/failures.md#corrupt-records";
+      case REGISTRY_RECORDS_SKIPPED -> "docs/design/registry.md#the-topic";
       case DIRECTORIES_KEPT -> "docs/operate/lost-majority.md#kept-directories";
       case BACKUP_DAMAGED, BACKUP_DAMAGE_UNLISTED ->
           "docs/data/backup.md#repairing-or-accepting-damage";

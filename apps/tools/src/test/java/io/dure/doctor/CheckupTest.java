@@ -100,7 +100,8 @@ class CheckupTest {
         Optional.of(days * 86_400_000L + 1),
         false,
         List.of(),
-        0);
+        0,
+        Optional.empty());
   }
 
   private static QuotaWait produce(String user, long waitedMs, long overForMs) {
@@ -517,7 +518,8 @@ class CheckupTest {
             Optional.empty(),
             each.id() > 1,
             List.of(),
-            0));
+            0,
+            Optional.empty()));
 
     assertThat(onlyFinding())
         .isEqualTo(Finding.of(Code.OPEN_TO_ALL, Severity.LOW, "brokers", "2, 3"));

@@ -47,6 +47,7 @@ final class ObservedBrokers {
         Optional.empty(),
         false,
         List.of(),
-        0);
+        0,
+        Optional.empty());
   }
 }

@@ -33,6 +33,7 @@ import java.util.stream.Stream;
  * @param keptDirectories the number of directories that it has set aside after a recovery of the
  *     metadata; empty before release 0.5.0
  * @param registryUrl the URL of its schema registry, if its clients can reach one
+ * @param registry present if it has loaded the schema registry
  */
 public record NodeStatus(
     Map<Integer, Long> unheard,
@@ -50,7 +51,8 @@ public record NodeStatus(
     @Tag(3) Optional<CompactionBacklog> compaction,
     @Tag(4) List<CorruptRange> corruptRanges,
     @Tag(5) Optional<Integer> keptDirectories,
-    @Tag(6) Optional<String> registryUrl) {
+    @Tag(6) Optional<String> registryUrl,
+    @Tag(9) Optional<RegistryStatus> registry) {
   /** The limit of the corrupt ranges that a node lists. */
   public static final int MAX_LISTED = 1_000;
 
@@ -119,7 +121,8 @@ public record NodeStatus(
         compaction,
         corruptRanges,
         keptDirectories,
-        registryUrl);
+        registryUrl,
+        registry);
   }
 
   public boolean isOpenToAll() {

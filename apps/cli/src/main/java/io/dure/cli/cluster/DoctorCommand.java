@@ -221,7 +221,8 @@ public final class DoctorCommand implements Callable<Integer> {
         visit.certificateExpiryMs().map(ms -> ms - System.currentTimeMillis()),
         false,
         List.of(),
-        0);
+        0,
+        Optional.empty());
   }
 
   /** Checks whether the expected broker of this cluster responds at the broker's address. */

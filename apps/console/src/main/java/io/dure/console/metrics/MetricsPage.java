@@ -20,6 +20,7 @@ import io.dure.rpc.AdminRequest.DescribeBalance;
 import io.dure.rpc.BackupAdminRequest.DescribeBackup;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.CompactionBacklog;
+import io.dure.rpc.RegistryStatus;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -82,6 +83,7 @@ public final class MetricsPage implements Page {
       machine(page, replicas);
       TopicMetrics.add(page, nodeView.image(), replicas, nodeView.traffic());
       BackupMetrics.addTiers(page, nodeView);
+      nodeView.registry().ifPresent(it -> registry(page, it));
       groups(page);
       controller(page);
     }
@@ -317,6 +319,19 @@ public final class MetricsPage implements Page {
         "dure_compaction_blocked_logs",
         "Logs that cannot be compacted for lack of disk space or after a disk error",
         backlog.withoutSpace() + backlog.failed());
+  }
+
+  private static void registry(Series page, RegistryStatus registry) {
+    page.gauge(
+        "dure_registry_subjects", "Subjects, including soft-deleted ones", registry.subjects());
+    page.gauge(
+        "dure_registry_versions",
+        "Versions of all subjects, including soft-deleted ones",
+        registry.versions());
+    page.gauge(
+        "dure_registry_skipped_records",
+        "Records of _schemas that the registry ignores",
+        (double) registry.skippedRecords());
   }
 
   private static void memory(Series page, List<MemoryUse> budgets) {

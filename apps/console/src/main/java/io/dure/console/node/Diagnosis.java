@@ -230,7 +230,8 @@ final class Diagnosis {
         status.flatMap(NodeStatus::certificateLeftMs),
         status.filter(NodeStatus::isOpenToAll).isPresent(),
         status.map(NodeStatus::corruptRanges).orElse(List.of()),
-        status.flatMap(NodeStatus::keptDirectories).orElse(0));
+        status.flatMap(NodeStatus::keptDirectories).orElse(0),
+        status.flatMap(NodeStatus::registry));
   }
 
   private List<Observations.Partition> partitions(Map<PartitionId, Long> unhealthySinceMs) {

@@ -5,6 +5,7 @@ import io.dure.base.TopicId;
 import io.dure.memory.MemoryUse;
 import io.dure.model.Traffic;
 import io.dure.rpc.Denial;
+import io.dure.rpc.RegistryStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,9 @@ public interface LocalNode extends NodeView {
 
   /** Returns the metrics, summed over the event loops. Waits for them. */
   NodeMetrics metrics();
+
+  /** Returns the state of the schema registry, if this broker has loaded it. */
+  Optional<RegistryStatus> registry();
 
   /** Returns the state of the links to the other registered brokers. */
   Links links();

@@ -16,6 +16,7 @@ import io.dure.model.BackupStatus;
 import io.dure.model.BalanceOutlook;
 import io.dure.model.MirrorPhase;
 import io.dure.model.Traffic;
+import io.dure.rpc.RegistryStatus;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -95,6 +96,10 @@ class MetricsReferenceTest {
               source is ahead. It omits the lag while that of any partition is unknown, the source's reachability once all topics are writable, and a
               value of 0 for the offsets ahead if it has not read the source for a minute.\
               """),
+          new Section(
+              "Schema registry",
+              "registry",
+              "The leader of `_schemas` reports these once it has loaded the registry."),
           new Section(
               "Backup",
               "backup|restore",
@@ -183,6 +188,7 @@ class MetricsReferenceTest {
     node.replicas = List.of(new LocalNode.LocalReplica(FakeNode.partition("orders", 0), 300, 0));
     node.traffic = Map.of(FakeNode.topicId("orders"), new Traffic(1, 1, 1));
     node.certificateEndsMs = Optional.of(0L);
+    node.registry = Optional.of(new RegistryStatus(1, 1, 0, Optional.empty()));
     var filling =
         new BalanceOutlook.Broker(
             Optional.empty(),

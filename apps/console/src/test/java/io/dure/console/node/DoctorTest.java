@@ -24,6 +24,7 @@ import io.dure.rpc.BackupAdminRequest.DescribeTiers;
 import io.dure.rpc.CompactionBacklog;
 import io.dure.rpc.CorruptRange;
 import io.dure.rpc.MirrorAdminRequest.DescribeMirrors;
+import io.dure.rpc.RegistryStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -208,6 +209,14 @@ class DoctorTest {
         doctor.examine(new Doctor.Visibility(_ -> false, _ -> true, _ -> true), Map.of());
     assertThat(hidden.findings()).extracting(Finding::code).containsExactly(Code.REPLICA_CORRUPT);
     assertThat(hidden.toString()).doesNotContain("orders");
+  }
+
+  @Test
+  void recordsThatTheRegistrySkipsAreReported() {
+    node.registry = Optional.of(new RegistryStatus(1, 1, 2, Optional.of("offset 7: why")));
+
+    assertThat(codes()).containsExactly(Code.REGISTRY_RECORDS_SKIPPED);
+    assertThat(facts(Code.REGISTRY_RECORDS_SKIPPED)).containsEntry("first", "offset 7: why");
   }
 
   @Test

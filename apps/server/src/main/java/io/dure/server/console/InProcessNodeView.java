@@ -23,6 +23,7 @@ import io.dure.net.peer.LinkState;
 import io.dure.net.peer.PeerLinks;
 import io.dure.net.tls.Tls;
 import io.dure.rpc.Denial;
+import io.dure.rpc.RegistryStatus;
 import io.dure.rpc.TypedRequest;
 import io.dure.runtime.Node;
 import io.dure.runtime.clients.ClientQueries;
@@ -52,6 +53,7 @@ public final class InProcessNodeView implements LocalNode {
   private final NodeId self;
   private final Supplier<Optional<Node>> node;
   private final Supplier<Optional<ApiHandlers>> handlers;
+  private final Supplier<Optional<RegistryStatus>> registry;
   private final List<EventLoop> loops;
   private final List<SocketLoop> socketLoops;
   private final Flusher flusher;
@@ -72,6 +74,7 @@ public final class InProcessNodeView implements LocalNode {
       NodeId self,
       Supplier<Optional<Node>> node,
       Supplier<Optional<ApiHandlers>> handlers,
+      Supplier<Optional<RegistryStatus>> registry,
       List<EventLoop> loops,
       List<SocketLoop> socketLoops,
       Flusher flusher,
@@ -87,6 +90,7 @@ public final class InProcessNodeView implements LocalNode {
     this.self = self;
     this.node = node;
     this.handlers = handlers;
+    this.registry = registry;
     this.loops = loops;
     this.socketLoops = socketLoops;
     this.flusher = flusher;
@@ -229,6 +233,11 @@ public final class InProcessNodeView implements LocalNode {
   @Override
   public List<MemoryUse> memory() {
     return node.get().map(here -> here.memory().usage()).orElse(List.of());
+  }
+
+  @Override
+  public Optional<RegistryStatus> registry() {
+    return registry.get();
   }
 
   @Override

@@ -180,6 +180,7 @@ class AdminApiTest {
             Optional.empty(),
             List.of(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
 
     assertThat(status.memory()).containsExactly(known);

@@ -51,6 +51,7 @@ public final class AdminFixture {
           Optional.empty(),
           List.of(new CorruptRange("my-topic", 0, 5, 7, "bad checksum", true)),
           Optional.of(1),
+          Optional.empty(),
           Optional.empty());
 
   /** The join token that every request creates. */
