@@ -33,20 +33,26 @@ import org.slf4j.LoggerFactory;
  */
 final class RegistryCall {
   /** The time within which an attempt may start. Some clients give up after 5 s. */
-  static final long LEADER_WAIT_MS = 4_000;
+  private static final long LEADER_WAIT_MS = 4_000;
 
   /** The time within which a leader that has accepted the request must respond. */
   private static final long TIMEOUT_MS = 10_000;
+
+  /** How long a request may wait at the leader, so that it is not started after its timeout. */
+  static final long QUEUE_WAIT_MS = TIMEOUT_MS - LEADER_WAIT_MS;
 
   private static final long MAX_PAUSE_MS = 150;
   private static final Logger LOG = LoggerFactory.getLogger(RegistryCall.class);
   private static final CallRegistry.Response LOST =
       new CallRegistry.Response(Optional.empty(), true);
 
+  /** What the calls of one broker share. */
+  record Parts(
+      BrokerServices broker, RegistryHost host, TopicCreator creator, ReadPermits permits) {}
+
+  private final Parts parts;
   private final BrokerServices broker;
   private final Cluster cluster;
-  private final RegistryHost host;
-  private final TopicCreator creator;
   private final RegistryRequest<?> request;
   private final RequestContext context;
   private final Loop loop;
@@ -56,16 +62,13 @@ final class RegistryCall {
   private boolean mayHaveChanged;
 
   RegistryCall(
-      BrokerServices broker,
-      RegistryHost host,
-      TopicCreator creator,
+      Parts parts,
       RegistryRequest<?> request,
       RequestContext context,
       Consumer<RegistryResponse> done) {
-    this.broker = broker;
+    this.parts = parts;
+    this.broker = parts.broker();
     this.cluster = broker.cluster();
-    this.host = host;
-    this.creator = creator;
     this.request = request;
     this.context = context;
     this.loop = context.loop();
@@ -103,7 +106,7 @@ final class RegistryCall {
     } else if (Requests.adds(request)) {
       FeatureLevel.RELEASE_0_5
           .rejection(image)
-          .or(creator::create)
+          .or(parts.creator()::create)
           .ifPresentOrElse(it -> fail(Failure.STORE_FAILED, it), this::retry);
     } else {
       broker.blocking().execute(() -> Loop.reply(loop, done, answerWhileEmpty()));
@@ -138,6 +141,7 @@ final class RegistryCall {
     private final PartitionId partition;
     private final Leadership leadership;
     private Runnable cancelWatch = () -> {};
+    private boolean hasPermit;
     private boolean isOver;
 
     Attempt(PartitionId partition, Leadership leadership) {
@@ -146,25 +150,40 @@ final class RegistryCall {
     }
 
     void send() {
-      Optional<User> user =
-          context.isFromNode()
-              ? Optional.empty()
-              : Optional.of(new User(context.principal(), context.clientHost()));
-      var call = new CallRegistry(user, request);
       cancelWatch = loop.scheduleTimeout(MAX_PAUSE_MS, this::watch);
       if (leadership.leader().equals(cluster.self())) {
-        host.call(call, context.access(), it -> Loop.reply(loop, this::end, it));
+        parts.host().call(call(), context.access(), it -> Loop.reply(loop, this::end, it));
+      } else if (request.isRepeatable() && Requests.schemaOf(request).isEmpty()) {
+        parts.permits().acquire(() -> loop.execute(this::onPermit));
       } else {
-        cluster
-            .requests()
-            .request(
-                leadership.leader(),
-                call,
-                startMs + TIMEOUT_MS,
-                loop,
-                it -> end(it.orElse(RegistryHost.NOT_SERVED)),
-                () -> end(LOST));
+        forward();
       }
+    }
+
+    private CallRegistry call() {
+      var user = new User(context.principal(), context.clientHost());
+      return new CallRegistry(Optional.of(user).filter(_ -> !context.isFromNode()), request);
+    }
+
+    private void onPermit() {
+      if (isOver) {
+        parts.permits().release();
+      } else {
+        hasPermit = true;
+        forward();
+      }
+    }
+
+    private void forward() {
+      cluster
+          .requests()
+          .request(
+              leadership.leader(),
+              call(),
+              startMs + TIMEOUT_MS,
+              loop,
+              it -> end(it.orElse(RegistryHost.NOT_SERVED)),
+              () -> end(LOST));
     }
 
     private void watch() {
@@ -184,6 +203,9 @@ final class RegistryCall {
       if (!isOver) {
         isOver = true;
         cancelWatch.run();
+        if (hasPermit) {
+          parts.permits().release();
+        }
         mayHaveChanged |= response.mayHaveChanged() && !request.isRepeatable();
         response.result().ifPresentOrElse(RegistryCall.this::complete, RegistryCall.this::retry);
       }

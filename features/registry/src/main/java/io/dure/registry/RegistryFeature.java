@@ -32,13 +32,13 @@ public final class RegistryFeature implements BrokerFeature {
   private final BrokerServices broker;
   private final Authorization authorization;
   private final RegistryHost host;
-  private final TopicCreator creator;
+  private final RegistryCall.Parts parts;
 
   public RegistryFeature(BrokerServices broker, ApiHandlers handlers) {
     this.broker = broker;
     authorization = handlers.authorization();
     host = new RegistryHost(broker);
-    creator = new TopicCreator(broker);
+    parts = new RegistryCall.Parts(broker, host, new TopicCreator(broker), new ReadPermits());
   }
 
   @Override
@@ -102,7 +102,7 @@ public final class RegistryFeature implements BrokerFeature {
         response ->
             RegistryAccess.denial(request, response, context.access())
                 .ifPresentOrElse(rejected, () -> done.accept(response));
-    new RegistryCall(broker, host, creator, request, context, respond).start();
+    new RegistryCall(parts, request, context, respond).start();
   }
 
   private void handleForwarded(

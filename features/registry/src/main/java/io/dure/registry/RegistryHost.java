@@ -76,7 +76,7 @@ final class RegistryHost implements LeadershipListener {
             it ->
                 access.allowsQuietly(
                     AclOperation.DESCRIBE, ResourceType.TOPIC, Requests.topicOf(it)),
-            cluster.nowMs() + RegistryCall.LEADER_WAIT_MS),
+            cluster.nowMs() + RegistryCall.QUEUE_WAIT_MS),
         reply ->
             done.accept(
                 switch (reply) {

@@ -158,9 +158,7 @@ record Queries(RegistryState state, Predicate<String> mayDescribe) {
       throw new Rejection(Failure.NO_SCHEMA, "Schema " + id + " not found.");
     }
     Stream<Version> hinted =
-        hint.stream()
-            .flatMap(it -> state.newestFirst(it, true).stream())
-            .filter(it -> it.schema().id == id);
+        hint.stream().flatMap(it -> state.uses(id, it).toList().reversed().stream());
     return firstReadable(Stream.concat(hinted, state.uses(id)), "schema " + id);
   }
 

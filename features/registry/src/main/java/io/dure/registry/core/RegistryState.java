@@ -72,7 +72,11 @@ final class RegistryState {
     }
 
     Stream<Version> find(P property) {
-      return targets(links, property, Key.of(GLOBAL, 0))
+      return find(property, GLOBAL);
+    }
+
+    Stream<Version> find(P property, String firstSubject) {
+      return targets(links, property, Key.of(firstSubject, 0))
           .map(it -> Objects.requireNonNull(versions.get(it)));
     }
   }
@@ -241,6 +245,10 @@ final class RegistryState {
 
   Stream<Version> uses(int id) {
     return byId.find(id);
+  }
+
+  Stream<Version> uses(int id, String subject) {
+    return byId.find(id, subject).takeWhile(it -> it.subject().equals(subject));
   }
 
   /** Returns the versions with this digest or GUID. */

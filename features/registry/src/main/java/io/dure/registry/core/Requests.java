@@ -63,7 +63,7 @@ public final class Requests {
     };
   }
 
-  static Optional<RegistrySchema> schemaOf(RegistryRequest<?> request) {
+  public static Optional<RegistrySchema> schemaOf(RegistryRequest<?> request) {
     return switch (request) {
       case RegisterSchema it -> Optional.of(it.schema());
       case ReadRegistry(RegistryQuery.FindSchema it) -> Optional.of(it.schema());

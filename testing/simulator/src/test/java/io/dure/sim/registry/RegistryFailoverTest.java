@@ -7,14 +7,17 @@ import static io.dure.sim.registry.RegistryCluster.registration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
+import io.dure.rpc.PeerRequest;
 import io.dure.rpc.RegistryQuery;
 import io.dure.rpc.RegistryRequest;
 import io.dure.rpc.RegistryResponse;
+import io.dure.rpc.RequestCodec;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.sim.SimClient.Pending;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -87,6 +90,29 @@ class RegistryFailoverTest {
                 new RegistryRequest.ReadRegistry(new RegistryQuery.ListVersions("s", false))))
         .isEqualTo(new RegistryResponse.Numbers(List.of(1)));
     assertThat(code(site.call(other, byId(second)))).isZero();
+  }
+
+  @Test
+  void brokerForwardsFewReadsAtATimeAndAllOfThemToASuccessor() {
+    int id = site.register(NodeId.of(1), 1);
+    NodeId leader = site.leader();
+    NodeId other = site.except(leader).getFirst();
+    var received = new AtomicInteger();
+    site.cluster.runForMs(1_000);
+    site.cluster.dropMessages(leader, it -> isRegistryCall(it) && received.incrementAndGet() > 0);
+
+    List<Pending<RegistryResponse>> responses =
+        IntStream.range(0, 1_000).mapToObj(_ -> site.send(other, byId(id))).toList();
+    site.cluster.runForMs(100);
+    assertThat(received).hasValue(16);
+    site.cluster.sim(leader).freeze();
+
+    assertThat(responses).allMatch(it -> code(site.await(it)) == 0);
+  }
+
+  private static boolean isRegistryCall(PeerMessage message) {
+    return message instanceof PeerMessage.BrokerRequest it
+        && RequestCodec.decode(it.request()) instanceof PeerRequest.CallRegistry;
   }
 
   @Test
