@@ -1,4 +1,4 @@
-// The Security view: one tab each for users, ACLs and quotas, as far as the user may see them.
+// The Security view: one tab each for users, teams, ACLs and quotas, as far as the user may see them.
 
 import {h, fill, renew} from '../dom.js';
 import {get, inTurn} from '../net.js';
@@ -7,9 +7,10 @@ import {pager} from './pager.js';
 import * as users from './users.js';
 import * as acls from './acls.js';
 import * as quotas from './quotas.js';
+import * as teams from './teams.js';
 
 /** Each tab exports `isOffered(may)`, `hint(context)`, `buttons(context)`, `list(items, context)` and the key `empty`. */
-const TABS = {users, acls, quotas};
+const TABS = {users, teams, acls, quotas};
 const RETRY_MS = 3000;
 
 export function open(main, {argument, values, state}) {
@@ -93,7 +94,8 @@ export function open(main, {argument, values, state}) {
 
   return {
     async beat(_, changed) {
-      if (changed || (failedAt !== null && Date.now() - failedAt > RETRY_MS)) await load();
+      // The usage of teams changes without the metadata.
+      if (changed || argument === 'teams' || (failedAt !== null && Date.now() - failedAt > RETRY_MS)) await load();
     },
   };
 }

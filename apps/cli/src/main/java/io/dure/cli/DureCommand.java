@@ -27,6 +27,7 @@ import io.dure.cli.records.ProduceCommand;
 import io.dure.cli.security.AclCommand;
 import io.dure.cli.security.AuditCommand;
 import io.dure.cli.security.CaCommand;
+import io.dure.cli.security.TeamCommand;
 import io.dure.cli.security.TokenCommand;
 import io.dure.cli.security.UserCommand;
 import io.dure.cli.terminal.SelectionHint;
@@ -76,6 +77,7 @@ public final class DureCommand {
     add("Operate", "perf", PerfCommand.class);
     add("Operate", "upgrade", UpgradeCommand.class);
     add("Secure", "user", UserCommand.class);
+    add("Secure", "team", TeamCommand.class);
     add("Secure", "acl", AclCommand.class);
     add("Secure", "quota", QuotaCommand.class);
     add("Secure", "token", TokenCommand.class);

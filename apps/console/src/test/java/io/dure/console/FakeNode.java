@@ -59,6 +59,7 @@ import io.dure.rpc.QueueReport;
 import io.dure.rpc.RegistryStatus;
 import io.dure.rpc.RequestCodec;
 import io.dure.rpc.SampleMirrors;
+import io.dure.rpc.TeamReport;
 import io.dure.rpc.TopicProducer;
 import io.dure.rpc.TypedRequest;
 import io.dure.schema.SchemaDecoder;
@@ -81,6 +82,7 @@ import java.util.function.Predicate;
 /** A fake node for console tests, with a manually built image and fixed responses. */
 public final class FakeNode
     implements LocalNode, ClusterClient.Factory, NodeRecords, LocalRecordReader {
+  public List<TeamReport> teams = List.of();
   public final MemoryBudget budget = new MemoryBudget(200 << 20);
   static final NodeId SELF = new NodeId(1);
 
@@ -245,6 +247,16 @@ public final class FakeNode
   public LeaderAppointed appointed(String topic, int index, int epoch, int leader) {
     return new LeaderAppointed(
         partition(topic, index), epoch, new NodeId(leader), new Incarnation(leader));
+  }
+
+  @Override
+  public List<TeamReport> teams() {
+    return teams;
+  }
+
+  @Override
+  public Traffic teamTraffic(String team) {
+    return Traffic.NONE;
   }
 
   @Override

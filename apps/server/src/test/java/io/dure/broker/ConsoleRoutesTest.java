@@ -149,6 +149,7 @@ class ConsoleRoutesTest {
         sample("GET security/acls", ApiKeys.DESCRIBE_ACLS).offeredBy("GET security", "describe"),
         sample("GET security/acls/add" + ACL, ApiKeys.CREATE_ACLS),
         sample("GET security/acls/remove" + ACL, ApiKeys.DELETE_ACLS),
+        ofCluster("GET security/teams"),
         sample("GET security/quotas", ApiKeys.DESCRIBE_CLIENT_QUOTAS)
             .offeredBy("GET security", "describeQuotas"),
         sample("POST topics?topic=missing&partitions=1", ApiKeys.CREATE_TOPICS)

@@ -594,6 +594,24 @@ final class EnglishFindings {
                   + " {count:it|them}.",
               "Increase the retention of the group's topics, set or raise share.retention.bytes for"
                   + " them, or add consumers so that the group keeps up.");
+      case TEAM_STORAGE_FULL ->
+          new FindingText(
+              "Team {team} stores {stored} and has reached its limit of {limit}, so writes to its"
+                  + " topics are rejected. Deleted topics hold {deleted} of that.",
+              "Purge deleted topics, truncate topics or shorten their retention, or raise the limit."
+                  + " To list the topics by size, run: {command}");
+      case TEAM_STORAGE_NEARLY_FULL ->
+          new FindingText(
+              "Team {team} stores {stored}, which is {percent} % of its limit of {limit}.",
+              "At the limit, writes to its topics are rejected. To list them by size, run: {command}");
+      case TEAM_STORAGE_UNKNOWN ->
+          new FindingText(
+              "The storage of team {team} could not be measured completely.",
+              "Partitions without a working leader do not count toward the limit. Check again in a few seconds.");
+      case TEAM_RULE_BROKEN ->
+          new FindingText(
+              "{count:A topic|Topics} of team {team} {count:breaks|break} the rule {rule}: {topics}.",
+              "A topic that is older than a rule keeps working. Change the topic, or the rule.");
       case CLIENT_THROTTLED ->
           new FindingText(
               "{client} exceeded its quota: its connections were throttled for a total of"

@@ -506,6 +506,24 @@ final class KoreanFindings {
           new FindingText(
               "{group} 공유 그룹이 처리를 완료하기 전에 레코드 {count}개가 삭제되었습니다.",
               "그룹이 읽는 토픽의 보존 기간을 늘리거나, share.retention.bytes를 설정 또는 상향하거나, 그룹이 뒤처지지 않도록 컨슈머를 추가하세요.");
+      case TEAM_STORAGE_FULL ->
+          new FindingText(
+              "{team} 팀의 저장 용량({stored})이 한도({limit})에 도달하여 이 팀의 토픽에 대한 쓰기가 거부됩니다."
+                  + " 이 중 삭제된 토픽이 차지하는 용량은 {deleted}입니다.",
+              "삭제된 토픽을 영구 삭제하거나, 토픽의 레코드를 삭제하거나, 보존 기간을 줄이거나, 한도를 늘리세요."
+                  + " 토픽을 크기순으로 보려면 다음 명령을 실행하세요: {command}");
+      case TEAM_STORAGE_NEARLY_FULL ->
+          new FindingText(
+              "{team} 팀의 저장 용량({stored})이 한도({limit})의 {percent}%입니다.",
+              "한도에 도달하면 이 팀의 토픽에 대한 쓰기가 거부됩니다. 토픽을 크기순으로 보려면 다음 명령을 실행하세요: {command}");
+      case TEAM_STORAGE_UNKNOWN ->
+          new FindingText(
+              "{team} 팀의 저장 용량을 모두 측정하지 못했습니다.",
+              "정상 리더가 없는 파티션은 한도 계산에 포함되지 않습니다. 몇 초 후에 다시 확인하세요.");
+      case TEAM_RULE_BROKEN ->
+          new FindingText(
+              "{team} 팀에 {rule} 규칙을 위반하는 토픽이 있습니다: {topics}.",
+              "규칙보다 먼저 만들어진 토픽은 계속 동작합니다. 토픽이나 규칙을 변경하세요.");
       case CLIENT_THROTTLED ->
           new FindingText(
               "쿼터를 초과한 클라이언트가 있습니다: {client}. 지난 10분 동안 브로커"

@@ -38,6 +38,9 @@ public final class Procedures {
           SLOW_FOLLOWER,
           VOTER_BEHIND ->
           "docs/operate/troubleshooting.md#a-broker-is-offline-or-behind";
+      case TEAM_STORAGE_FULL, TEAM_STORAGE_NEARLY_FULL, TEAM_STORAGE_UNKNOWN ->
+          "docs/secure/teams.md#storage";
+      case TEAM_RULE_BROKEN -> "docs/secure/teams.md#rules";
       case SLOW_DISK, CLIENT_THROTTLED -> "docs/operate/troubleshooting.md#writes-are-slow";
       case DISK_LOW, DISK_FULL, DISK_CANNOT_SHED, DISK_FILLING, COMPACTION_LACKS_SPACE ->
           "docs/operate/troubleshooting.md#a-disk-fills";

@@ -59,7 +59,7 @@ final class QuotaCheck {
                 "quota",
                 one.options(1),
                 "command",
-                DURE + " quota set " + one.options(2)));
+                DURE + " " + one.doublingCommand()));
       }
     }
     return findings;

@@ -12,7 +12,7 @@ import java.util.Map;
  * @param quota Kafka's name of the quota
  * @param limit the value of the quota
  * @param target the entity that the quota is set for, as names keyed by {@code user}, {@code
- *     client-id} and {@code ip}; an empty name is the default entity
+ *     client-id} and {@code ip}, or by {@code team}; an empty name is the default entity
  * @param waitedMs the total throttle time of all connections
  * @param overForMs the time since throttling last ended, or 0 if it is ongoing
  */
@@ -45,6 +45,12 @@ public record QuotaWait(
     }
     options.add(limit(times * limit));
     return String.join(" ", options);
+  }
+
+  /** Returns the command that doubles this quota, without the name of the program. */
+  public String doublingCommand() {
+    String team = target.get("team");
+    return (team == null ? "quota set " : "team alter " + ShellWord.quote(team) + " ") + options(2);
   }
 
   private String limit(double value) {

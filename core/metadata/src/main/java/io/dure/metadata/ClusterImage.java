@@ -330,6 +330,10 @@ public final class ClusterImage {
     return owned;
   }
 
+  public int partitionCountOf(Team team) {
+    return topicsOf(team).stream().mapToInt(it -> it.partitions().size()).sum();
+  }
+
   public MirrorsImage mirrors() {
     return mirrors;
   }

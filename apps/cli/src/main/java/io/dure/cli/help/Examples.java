@@ -126,6 +126,16 @@ final class Examples {
       dure acl remove billing --read orders
       dure acl remove billing --all
       dure acl check billing read topic orders
+      dure team create web --storage 500GiB --partitions 300 --require 'replicas>=3'
+      dure team alter web --storage 1TiB --require 'retention.ms<=30d'
+      dure team alter web --partitions none --drop-rule replicas
+      dure team list
+      dure team show web
+      dure team delete web
+      dure team add web ann --role owner
+      dure team remove web ann
+      dure team share web billing --read web.orders
+      dure team unshare web billing
       dure quota list
       dure quota set --user billing --produce 10MB --consume 50MB
       # The default for each client ID

@@ -3,6 +3,7 @@ package io.dure.cli.security;
 import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
+import io.dure.admin.TeamClient;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.CommandException;
@@ -10,6 +11,8 @@ import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.metadata.team.TeamChange;
+import io.dure.metadata.team.TeamMember;
 import io.dure.security.Acl;
 import io.dure.text.Json;
 import io.dure.text.ShellWord;
@@ -165,6 +168,9 @@ public final class UserCommand {
       try (Admin admin = cluster.connection().majorityAdmin()) {
         var users = new ScramUsers(admin);
         AclView rules = AclView.find(admin).orElse(AclView.EMPTY);
+        TeamClient teams = TeamCommand.client(cluster);
+        List<TeamMember> members =
+            teams.list().stream().flatMap(it -> it.members().stream()).toList();
         List<Object> deleted = new ArrayList<>();
         List<String> lines = new ArrayList<>();
         List<String> unknown = new ArrayList<>();
@@ -178,6 +184,12 @@ public final class UserCommand {
           // Delete the ACLs last. If that fails, the user still has ACLs and the command can be
           // retried.
           users.delete(name, mechanisms);
+          for (TeamMember member : members) {
+            if (member.principal().equals(AclSyntax.USER_TYPE + name)) {
+              teams.change(new TeamChange.RemoveMember(member.team(), member.principal()));
+              lines.add("removed %s from team %s".formatted(name, member.team()));
+            }
+          }
           AclChangeCommand.remove(admin, own);
           deleted.add(object("name", name, "rights", own.size()));
           lines.add("deleted %s and %s".formatted(name, Plural.count(own.size(), "ACL")));

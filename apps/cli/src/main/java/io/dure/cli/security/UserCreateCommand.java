@@ -4,9 +4,13 @@ import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
 import io.dure.admin.Grant;
+import io.dure.admin.TeamClient;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.CommandException;
+import io.dure.metadata.team.Team;
+import io.dure.metadata.team.TeamChange;
+import io.dure.metadata.team.TeamRole;
 import io.dure.pki.ClientLogin;
 import io.dure.security.Acl;
 import io.dure.security.PermissionType;
@@ -19,6 +23,7 @@ import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code dure user create}: creates a user with a password, permissions, and client files. */
@@ -36,12 +41,26 @@ final class UserCreateCommand implements Callable<Integer> {
   String name = "";
 
   @Mixin PermissionOptions permissions = new PermissionOptions();
+
+  @Option(names = "--team", paramLabel = "TEAM", description = "Team to join. Requires --role.")
+  Optional<String> team = Optional.empty();
+
+  @Option(
+      names = "--role",
+      paramLabel = "ROLE",
+      description = "Role in the team: owner, writer or reader.")
+  Optional<String> role = Optional.empty();
+
   @Mixin PasswordOptions password = new PasswordOptions();
   @Mixin ClientFileOptions fileOptions = new ClientFileOptions();
 
   @Override
   public Integer call() throws Exception {
     validateName(name);
+    if (team.isPresent() != role.isPresent()) {
+      throw new CommandException("specify both --team and --role (owner, writer or reader)");
+    }
+    Optional<TeamRole> teamRole = role.map(it -> TeamCommand.parse(it, TeamRole::parse));
     List<Acl> requested =
         permissions.permissions().stream()
             .map(it -> it.acl(AclSyntax.USER_TYPE + name, Acl.ANY_HOST, PermissionType.ALLOW))
@@ -63,24 +82,29 @@ final class UserCreateCommand implements Callable<Integer> {
           requested.isEmpty() ? AclView.find(admin) : Optional.of(AclView.all(admin));
       ClientLogin login = port.login(cluster, name, password.password());
       List<Acl> before = rules.map(AclView::rules).orElse(List.of());
+      List<String> membership = List.of();
       List<Acl> added;
       ClientFiles files = fileOptions.of(name);
       try (files) {
         files.requireAbsent();
         files.prepare(login);
+        if (teamRole.isPresent()) {
+          membership = join(team.orElseThrow(), teamRole.get());
+        }
         added = AclChangeCommand.add(admin, requested, before);
         UserPasswordCommand.set(users, login, files);
       }
       AclView all = new AclView(before).forPrincipal(AclSyntax.USER_TYPE + name);
       List<String> lines = new ArrayList<>();
       lines.add("created " + name);
+      lines.addAll(membership);
       requested.forEach(rule -> lines.add(AclSyntax.describe(rule)));
       all.rules().stream()
           .filter(rule -> !requested.contains(rule))
           .forEach(rule -> lines.add(AclSyntax.describe(rule) + " (unchanged)"));
       if (rules.isEmpty()) {
         lines.add("The user has all permissions because ACLs are disabled.");
-      } else if (requested.isEmpty() && all.rules().isEmpty()) {
+      } else if (requested.isEmpty() && team.isEmpty() && all.rules().isEmpty()) {
         lines.add(
             "The user has no ACLs yet; grant a permission with "
                 + DURE
@@ -95,12 +119,27 @@ final class UserCreateCommand implements Callable<Integer> {
           .format()
           .print(
               object(
-                  "created", name,
-                  "rights", AclView.of(requested).json(),
-                  "client", ClientFileOptions.asMap(files, login, password.isGenerated())),
+                  "created",
+                  name,
+                  "team",
+                  team,
+                  "role",
+                  teamRole.map(TeamRole::text),
+                  "rights",
+                  AclView.of(requested).json(),
+                  "client",
+                  ClientFileOptions.asMap(files, login, password.isGenerated())),
               String.join(System.lineSeparator(), lines));
       return 0;
     }
+  }
+
+  /** Adds the user to a team, and returns the lines that describe its role. */
+  private List<String> join(String teamName, TeamRole teamRole) throws Exception {
+    TeamClient client = TeamCommand.client(cluster);
+    Team joined = TeamCommand.find(client, teamName).team();
+    client.change(new TeamChange.AddMember(teamName, AclSyntax.USER_TYPE + name, teamRole));
+    return TeamAccessCommand.describe(joined, AclSyntax.USER_TYPE + name, teamRole);
   }
 
   private static void validateName(String name) {

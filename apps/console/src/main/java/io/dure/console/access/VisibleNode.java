@@ -5,6 +5,7 @@ import io.dure.base.NodeId;
 import io.dure.console.node.NodeView;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
+import io.dure.rpc.TeamReport;
 import io.dure.rpc.TypedRequest;
 import java.security.Security;
 import java.util.List;
@@ -80,6 +81,11 @@ public final class VisibleNode implements NodeView {
   @Override
   public long countConsumed(String principal, long bytes) {
     return node.countConsumed(principal, bytes);
+  }
+
+  @Override
+  public List<TeamReport> teams() {
+    return permissions.showsCluster() ? node.teams() : List.of();
   }
 
   @Override

@@ -19,6 +19,7 @@ import io.dure.console.records.RecordEditor;
 import io.dure.console.security.AclApi;
 import io.dure.console.security.QuotaApi;
 import io.dure.console.security.SecurityApi;
+import io.dure.console.security.TeamApi;
 import io.dure.console.security.UserApi;
 import io.dure.http.Page;
 import io.dure.http.Query;
@@ -148,6 +149,7 @@ final class Routes {
     get("security/acls", DESCRIBE, acls::list);
     get("security/acls/add", ALTER, acls::previewAdd);
     get("security/acls/remove", ALTER, acls::previewRemove);
+    get("security/teams", DESCRIBE, new TeamApi(node)::list);
     get("security/quotas", DESCRIBE_CONFIGS, quotas::list);
     // These responses reveal which users, ACLs and quotas exist, even if no request is sent.
     post("security/users/create", ALTER, users::create);

@@ -82,6 +82,7 @@ public final class MetricsPage implements Page {
       List<LocalNode.LocalReplica> replicas = nodeView.replicas();
       machine(page, replicas);
       TopicMetrics.add(page, nodeView.image(), replicas, nodeView.traffic());
+      TeamMetrics.add(page, nodeView);
       BackupMetrics.addTiers(page, nodeView);
       nodeView.registry().ifPresent(it -> registry(page, it));
       groups(page);

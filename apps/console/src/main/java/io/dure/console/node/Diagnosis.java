@@ -15,6 +15,7 @@ import io.dure.doctor.Finding.Severity;
 import io.dure.doctor.LagCheck;
 import io.dure.doctor.Observations;
 import io.dure.doctor.Observations.Reachability;
+import io.dure.doctor.TeamCheck;
 import io.dure.memory.MemoryUse;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
@@ -71,6 +72,7 @@ final class Diagnosis {
     findings.addAll(lag());
     findings.addAll(backup());
     findings.addAll(tiers());
+    node.teams().forEach(it -> findings.addAll(TeamCheck.of(it, visibility.topics())));
     if (survey.hasController()) {
       findings.addAll(
           BalanceCheck.of(survey.balance().map(BalanceReport::outlook), visibility.topics()));

@@ -49,6 +49,9 @@ public interface LocalNode extends NodeView {
   /** Returns the traffic of each topic on this node. It may include topics that were deleted. */
   Map<TopicId, Traffic> traffic();
 
+  /** Returns the traffic of a team's topics on this node. */
+  Traffic teamTraffic(String team);
+
   /**
    * Returns the clients that push metrics to this broker (KIP-714), newest first. Waits for an
    * event loop.

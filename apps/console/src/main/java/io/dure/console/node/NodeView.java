@@ -3,6 +3,7 @@ package io.dure.console.node;
 import io.dure.base.NodeId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
+import io.dure.rpc.TeamReport;
 import io.dure.rpc.TypedRequest;
 import io.dure.security.Authorizer;
 import java.util.List;
@@ -67,6 +68,11 @@ public interface NodeView {
 
   /** Counts bytes against a user's consume quota, and returns how long the user is throttled. */
   long countConsumed(String principal, long bytes);
+
+  /**
+   * Returns all teams, without their lists of topics. The caller must filter the names of topics.
+   */
+  List<TeamReport> teams();
 
   Security security();
 

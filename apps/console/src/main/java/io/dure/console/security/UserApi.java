@@ -12,6 +12,8 @@ import io.dure.http.Query.InvalidQueryException;
 import io.dure.http.Response;
 import io.dure.http.login.ConsoleUser;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.team.TeamChange;
+import io.dure.rpc.TeamAdminRequest;
 import io.dure.security.Acl;
 import io.dure.security.SaslText;
 import io.dure.security.ScramMechanism;
@@ -110,6 +112,12 @@ public record UserApi(NodeView nodeView, AclApi aclApi, ConsoleUser user) {
       var deletion = new ScramCredentialDeletion().setName(name).setMechanism((byte) each.code());
       send(client, new AlterUserScramCredentialsRequestData().setDeletions(List.of(deletion)));
     }
+    image
+        .teams()
+        .member(principal(name))
+        .map(it ->
+            new TeamAdminRequest.ChangeTeam(new TeamChange.RemoveMember(it.team(), it.principal())))
+        .ifPresent(it -> client.send(it, RESPONSE_TIMEOUT_MS));
     if (!acls.isEmpty()) {
       aclApi.delete(client, acls);
     }

@@ -5,6 +5,7 @@ import io.dure.base.Latencies;
 import io.dure.base.NodeId;
 import io.dure.base.TopicId;
 import io.dure.broker.ApiHandlers;
+import io.dure.broker.admin.TeamReports;
 import io.dure.broker.request.RequestContext;
 import io.dure.broker.security.DeniedOperation;
 import io.dure.broker.telemetry.ClientMetric;
@@ -13,6 +14,7 @@ import io.dure.config.TopicKeys;
 import io.dure.console.node.LocalNode;
 import io.dure.console.node.NodeMetrics;
 import io.dure.memory.MemoryUse;
+import io.dure.metadata.Access;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
@@ -24,6 +26,7 @@ import io.dure.net.peer.PeerLinks;
 import io.dure.net.tls.Tls;
 import io.dure.rpc.Denial;
 import io.dure.rpc.RegistryStatus;
+import io.dure.rpc.TeamReport;
 import io.dure.rpc.TypedRequest;
 import io.dure.runtime.Node;
 import io.dure.runtime.clients.ClientQueries;
@@ -368,6 +371,21 @@ public final class InProcessNodeView implements LocalNode {
         .map(
             apis -> apis.quotas().countConsumed(principal, RequestContext.CONSOLE_CLIENT_ID, bytes))
         .orElse(0L);
+  }
+
+  @Override
+  public List<TeamReport> teams() {
+    return node.get()
+        .map(here ->
+            new TeamReports(
+                here.image(), here::settingsOf, here.teamStorage()::reading, Access.ALL, ""))
+        .map(it -> it.of(it.image().teams().all(), Optional.empty()))
+        .orElse(List.of());
+  }
+
+  @Override
+  public Traffic teamTraffic(String team) {
+    return node.get().map(here -> here.teamMeter().traffic(team)).orElse(Traffic.NONE);
   }
 
   @Override

@@ -1,7 +1,6 @@
 package io.dure.broker.admin;
 
 import io.dure.base.TopicId;
-import io.dure.broker.request.Cluster;
 import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.QuotaEntity;
@@ -25,26 +24,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Describes teams for one client. The work is linear in their topics and in all ACLs. */
-public final class TeamReports {
-  private final Cluster cluster;
-  private final ClusterImage image;
-  private final Map<String, String> staticDefaults;
-  private final Access access;
-  private final String principal;
-
-  public TeamReports(
-      Cluster cluster, Map<String, String> staticDefaults, Access access, String principal) {
-    this.cluster = cluster;
-    this.image = cluster.image();
-    this.staticDefaults = staticDefaults;
-    this.access = access;
-    this.principal = principal;
-  }
-
+/**
+ * Describes teams for one client. The work is linear in their topics and in all ACLs.
+ *
+ * @param settings returns the effective settings of a topic
+ * @param usage returns the usage of a team
+ */
+public record TeamReports(
+    ClusterImage image,
+    Function<TopicImage, TopicSettings> settings,
+    Function<String, Optional<TeamStorage.Reading>> usage,
+    Access access,
+    String principal) {
   /**
    * @param sizes the usage by topic, if the reports list their topics
    */
@@ -59,13 +54,13 @@ public final class TeamReports {
     List<TeamReport> reports = new ArrayList<>();
     for (Team team : teams) {
       List<TopicImage> topics = image.topicsOf(team);
-      Optional<TeamStorage.Reading> reading = cluster.teamUsage(team.name());
+      Optional<TeamStorage.Reading> reading = usage.apply(team.name());
       reports.add(
           new TeamReport(
               team,
               members.getOrDefault(team.name(), List.of()),
               shares.getOrDefault(team.name(), List.of()),
-              topics.stream().mapToInt(it -> it.partitions().size()).sum(),
+              image.partitionCountOf(team),
               reading.map(TeamStorage.Reading::usage),
               reading.filter(TeamStorage.Reading::isComplete).isPresent(),
               topics.stream()
@@ -84,8 +79,7 @@ public final class TeamReports {
   }
 
   private Stream<TeamReport.Violation> violations(Team team, TopicImage topic) {
-    var shape =
-        TopicShape.of(topic, TopicSettings.effective(topic, image, cluster.self(), staticDefaults));
+    var shape = TopicShape.of(topic, settings.apply(topic));
     return team.brokenRules(shape).stream()
         .map(it -> new TeamReport.Violation(topic.name(), it.text(), it.actual(shape)));
   }

@@ -19,6 +19,7 @@ import io.dure.broker.request.RequestContext;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.FeatureLevel;
+import io.dure.metadata.TopicSettings;
 import io.dure.metadata.team.Team;
 import io.dure.metadata.team.TeamChange;
 import io.dure.metadata.team.TeamMember;
@@ -93,9 +94,8 @@ public record TeamRequests(
           new Denial(
               WireError.TOPIC_AUTHORIZATION_FAILED,
               "Authorization failed: only an owner of the team or an administrator can share its topics."));
-    } else if (share.isRevoked()) {
-      return Optional.empty();
-    } else if (share.acls().stream().anyMatch(it -> it.principal().equals(context.principal()))) {
+    } else if (!share.isRevoked()
+        && share.acls().stream().anyMatch(it -> it.principal().equals(context.principal()))) {
       return Optional.of(
           new Denial(WireError.INVALID_REQUEST, "An owner cannot share topics with itself."));
     }
@@ -174,7 +174,13 @@ public record TeamRequests(
     }
     Map<TopicId, TeamUsage> sizes = new HashMap<>();
     var reports =
-        new TeamReports(cluster, settings.staticDefaults(), context.access(), context.principal());
+        new TeamReports(
+            image,
+            topic ->
+                TopicSettings.effective(topic, image, cluster.self(), settings.staticDefaults()),
+            cluster::teamUsage,
+            context.access(),
+            context.principal());
     var pending =
         new CompletionCounter(() ->
             blocking.execute(() ->

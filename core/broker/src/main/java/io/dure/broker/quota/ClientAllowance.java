@@ -2,8 +2,11 @@ package io.dure.broker.quota;
 
 import io.dure.broker.request.Allowance;
 import io.dure.metadata.QuotasImage;
+import io.dure.metadata.team.Team;
 import io.dure.wire.ConnectionSignals;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 /**
  * The quotas of the client that sent a request. Confined to the event loop of the client's
@@ -15,6 +18,7 @@ final class ClientAllowance implements Allowance {
   private final ClientQuotas all;
   private final QuotasImage quotas;
   private final Client client;
+  private final Optional<Team> team;
   private final int requestBytes;
   private final ConnectionSignals connection;
   private final long startedNs;
@@ -27,11 +31,13 @@ final class ClientAllowance implements Allowance {
       ClientQuotas all,
       QuotasImage quotas,
       Client client,
+      Optional<Team> team,
       int requestBytes,
       ConnectionSignals connection) {
     this.all = all;
     this.quotas = quotas;
     this.client = client;
+    this.team = team;
     this.requestBytes = requestBytes;
     this.connection = connection;
     this.startedNs = all.nowNs();
@@ -44,44 +50,53 @@ final class ClientAllowance implements Allowance {
 
   @Override
   public void countProduce() {
-    all.produce()
-        .of(quotas, client)
-        .ifPresent(
-            limit -> throttle(QuotaKind.PRODUCE, limit, all.produce().count(limit, requestBytes)));
+    throttleLongest(
+        QuotaKind.PRODUCE,
+        all.produce().of(quotas, client, team),
+        limit -> all.produce().count(limit, requestBytes));
   }
 
   @Override
   public int fetchBytes() {
-    return all.fetch()
-        .of(quotas, client)
-        .map(limit -> (int) Math.max(1, limit.perSecond() * all.window().totalSeconds()))
-        .orElse(Integer.MAX_VALUE);
+    double bytes = Integer.MAX_VALUE;
+    for (ClientQuota.Limit limit : all.fetch().of(quotas, client, team)) {
+      bytes = Math.min(bytes, limit.perSecond() * all.window().totalSeconds());
+    }
+    return (int) Math.max(1, bytes);
   }
 
   @Override
   public boolean tryStartFetch() {
-    Optional<ClientQuota.Limit> limit = all.fetch().of(quotas, client);
-    if (limit.isEmpty()) {
-      return true;
-    }
-    long overMs = all.fetch().waitMs(limit.get());
-    throttle(QuotaKind.FETCH, limit.get(), overMs);
-    return overMs == 0;
+    return !throttleLongest(
+        QuotaKind.FETCH, all.fetch().of(quotas, client, team), all.fetch()::waitMs);
   }
 
   @Override
   public boolean tryCountFetch(long bytes) {
-    Optional<ClientQuota.Limit> limit = all.fetch().of(quotas, client);
-    if (limit.isEmpty() || bytes == 0) {
+    if (bytes == 0) {
       return true;
+    } else if (!tryStartFetch()) {
+      return false;
     }
-    long overMs = all.fetch().waitMs(limit.get());
-    if (overMs == 0) {
-      throttle(QuotaKind.FETCH, limit.get(), all.fetch().count(limit.get(), bytes));
-    } else {
-      throttle(QuotaKind.FETCH, limit.get(), overMs);
+    throttleLongest(
+        QuotaKind.FETCH,
+        all.fetch().of(quotas, client, team),
+        limit -> all.fetch().count(limit, (double) bytes));
+    return true;
+  }
+
+  /** Throttles by the limit with the longest wait, and returns whether there is any. */
+  private boolean throttleLongest(
+      QuotaKind kind, List<ClientQuota.Limit> limits, ToLongFunction<ClientQuota.Limit> waits) {
+    long longestMs = 0;
+    for (ClientQuota.Limit limit : limits) {
+      long ms = waits.applyAsLong(limit);
+      if (ms > longestMs) {
+        longestMs = ms;
+        throttle(kind, limit, ms);
+      }
     }
-    return overMs == 0;
+    return longestMs > 0;
   }
 
   @Override

@@ -4,16 +4,20 @@ import io.dure.metadata.QuotaEntity;
 import io.dure.metadata.QuotaEntity.Kind;
 import io.dure.metadata.QuotaEntity.Part;
 import io.dure.metadata.QuotasImage;
+import io.dure.metadata.team.Team;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** One type of quota for users and client IDs, and their usage of it. Thread-safe. */
 final class ClientQuota {
   /**
-   * @param quota the entity for which the quota is configured
+   * @param quota the entity for which the quota is configured; it has no parts for a team
    * @param sharedBy the clients that share the quota
    */
   record Limit(double perSecond, QuotaEntity quota, Client sharedBy) {}
+
+  private static final QuotaEntity NO_ENTITY = new QuotaEntity(List.of());
 
   private final QuotaKind kind;
   private final LimitCache<Client, Limit> limits = new LimitCache<>(this::find);
@@ -27,6 +31,18 @@ final class ClientQuota {
   /** Returns the quota that applies to a client, or empty if the client is unlimited. */
   Optional<Limit> of(QuotasImage quotas, Client client) {
     return limits.of(quotas, client);
+  }
+
+  /** Returns the client's own quota and that of its team, which both apply. */
+  List<Limit> of(QuotasImage quotas, Client client, Optional<Team> team) {
+    List<Limit> both = new ArrayList<>(2);
+    of(quotas, client).ifPresent(both::add);
+    team.flatMap(kind::of)
+        .ifPresent(rate ->
+            both.add(
+                new Limit(
+                    rate.doubleValue(), NO_ENTITY, new Client("", "", team.orElseThrow().name()))));
+    return both;
   }
 
   long waitMs(Limit limit) {

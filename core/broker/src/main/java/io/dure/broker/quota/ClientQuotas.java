@@ -3,8 +3,10 @@ package io.dure.broker.quota;
 import io.dure.base.Clock;
 import io.dure.broker.request.Allowance;
 import io.dure.broker.request.Cluster;
+import io.dure.metadata.ClusterImage;
 import io.dure.metadata.QuotaEntity;
 import io.dure.metadata.QuotasImage;
+import io.dure.metadata.team.Team;
 import io.dure.runtime.loop.Loop;
 import io.dure.text.QuotaWait;
 import io.dure.wire.ConnectionSignals;
@@ -70,11 +72,13 @@ public final class ClientQuotas {
    */
   public Allowance of(
       String principal, String clientId, int requestBytes, ConnectionSignals connection) {
-    QuotasImage quotas = cluster.image().quotas();
-    return quotas.isEmpty()
+    ClusterImage image = cluster.image();
+    QuotasImage quotas = image.quotas();
+    Optional<Team> team = image.teams().ofPrincipal(principal).filter(it -> it.limits().hasRates());
+    return quotas.isEmpty() && team.isEmpty()
         ? Allowance.UNLIMITED
         : new ClientAllowance(
-            this, quotas, Client.of(principal, clientId), requestBytes, connection);
+            this, quotas, Client.of(principal, clientId), team, requestBytes, connection);
   }
 
   /**
@@ -83,30 +87,28 @@ public final class ClientQuotas {
    */
   public long waitMs(QuotaKind kind, String principal, String clientId) {
     ClientQuota quota = quota(kind);
-    return quota
-        .of(cluster.image().quotas(), Client.of(principal, clientId))
-        .map(quota::waitMs)
-        .orElse(0L);
+    return limits(quota, principal, clientId).stream().mapToLong(quota::waitMs).max().orElse(0);
+  }
+
+  private List<ClientQuota.Limit> limits(ClientQuota quota, String principal, String clientId) {
+    ClusterImage image = cluster.image();
+    return quota.of(
+        image.quotas(), Client.of(principal, clientId), image.teams().ofPrincipal(principal));
   }
 
   /** Records bytes that a client without a connection has read, and returns its throttle time. */
   public long countConsumed(String principal, String clientId, long bytes) {
-    return fetch
-        .of(cluster.image().quotas(), Client.of(principal, clientId))
-        .map(limit -> {
-          long beforeMs = fetch.waitMs(limit);
-          long waitMs = fetch.count(limit, (double) bytes);
-          if (waitMs > beforeMs) {
-            recordThrottle(
-                QuotaKind.FETCH,
-                limit.sharedBy(),
-                limit.quota(),
-                limit.perSecond(),
-                waitMs - beforeMs);
-          }
-          return waitMs;
-        })
-        .orElse(0L);
+    long longestMs = 0;
+    for (ClientQuota.Limit limit : limits(fetch, principal, clientId)) {
+      long beforeMs = fetch.waitMs(limit);
+      long waitMs = fetch.count(limit, (double) bytes);
+      if (waitMs > beforeMs) {
+        recordThrottle(
+            QuotaKind.FETCH, limit.sharedBy(), limit.quota(), limit.perSecond(), waitMs - beforeMs);
+      }
+      longestMs = Math.max(longestMs, waitMs);
+    }
+    return longestMs;
   }
 
   /** Records a new connection and returns how long its first request must be delayed. */
@@ -143,7 +145,7 @@ public final class ClientQuotas {
    * descending order of throttle time.
    */
   public List<QuotaWait> recentWaits() {
-    return recentWaits.all(cluster.image().quotas(), clock.nowMs());
+    return recentWaits.all(cluster.image(), clock.nowMs());
   }
 
   public ThrottleTimes throttleTimes() {

@@ -1,5 +1,8 @@
 package io.dure.broker.quota;
 
+import io.dure.metadata.team.Team;
+import java.util.Optional;
+
 /** The resource that a quota limits. */
 public enum QuotaKind {
   PRODUCE("producer_byte_rate"),
@@ -12,6 +15,15 @@ public enum QuotaKind {
 
   QuotaKind(String key) {
     this.key = key;
+  }
+
+  /** Returns the rate that the members of a team share. */
+  Optional<Long> of(Team team) {
+    return switch (this) {
+      case PRODUCE -> team.limits().produceRate();
+      case FETCH -> team.limits().consumeRate();
+      case REQUEST_TIME, PARTITIONS, CONNECTIONS -> Optional.empty();
+    };
   }
 
   /** Returns the name of the quota in Kafka. */

@@ -1,12 +1,13 @@
 package io.dure.broker.quota;
 
+import io.dure.metadata.ClusterImage;
 import io.dure.metadata.QuotaEntity;
-import io.dure.metadata.QuotasImage;
 import io.dure.text.QuotaWait;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -19,7 +20,7 @@ public final class RecentWaits {
   private static final int MINUTES = 10;
   private static final int MAX_ENTRIES = 200;
 
-  private record Subject(QuotaKind kind, String client) {}
+  private record Subject(QuotaKind kind, String client, String team) {}
 
   /**
    * @param quota the most recently applied quota
@@ -32,9 +33,11 @@ public final class RecentWaits {
       return waitedMs.lastKey() <= nowMs / MINUTE_MS - MINUTES;
     }
 
-    boolean isCurrent(QuotaKind kind, QuotasImage quotas) {
-      Double configured = quotas.of(quota).get(kind.key());
-      return configured != null && Double.compare(configured, perSecond) == 0;
+    boolean isCurrent(Subject subject, ClusterImage image) {
+      return Optional.ofNullable(image.quotas().of(quota).get(subject.kind().key()))
+          .or(() ->
+              image.teams().team(subject.team()).flatMap(subject.kind()::of).map(Long::doubleValue))
+          .equals(Optional.of(perSecond));
     }
   }
 
@@ -42,7 +45,8 @@ public final class RecentWaits {
 
   void add(
       QuotaKind kind, Object client, QuotaEntity quota, double perSecond, long ms, long nowMs) {
-    var subject = new Subject(kind, client.toString());
+    var subject =
+        new Subject(kind, client.toString(), client instanceof Client it ? it.team() : "");
     if (!all.containsKey(subject) && all.size() >= MAX_ENTRIES) {
       all.values().removeIf(each -> each.isExpired(nowMs));
       if (all.size() >= MAX_ENTRIES) {
@@ -68,10 +72,10 @@ public final class RecentWaits {
    * Returns the entries in descending order of throttle time, except those whose quota has since
    * been changed or removed.
    */
-  public List<QuotaWait> all(QuotasImage quotas, long nowMs) {
+  public List<QuotaWait> all(ClusterImage image, long nowMs) {
     return all.entrySet().stream()
         .filter(each -> !each.getValue().isExpired(nowMs))
-        .filter(each -> each.getValue().isCurrent(each.getKey().kind(), quotas))
+        .filter(each -> each.getValue().isCurrent(each.getKey(), image))
         .map(each -> wait(each.getKey(), each.getValue(), nowMs))
         .sorted(Comparator.comparingLong(QuotaWait::waitedMs).reversed())
         .toList();
@@ -86,6 +90,9 @@ public final class RecentWaits {
     sums.quota()
         .parts()
         .forEach(part -> target.put(part.kind().kafkaName(), part.name().orElse("")));
+    if (!subject.team().isEmpty()) {
+      target.put("team", subject.team());
+    }
     return new QuotaWait(
         subject.client(),
         subject.kind().key(),

@@ -32,9 +32,11 @@ import io.dure.model.RestoreGap;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 
@@ -191,6 +193,7 @@ public final class BackupChanges {
       return rejected(
           WireError.INVALID_REQUEST, "The point has unreadable metadata: " + e.getMessage());
     }
+    records = withoutStrayMembers(records);
     Optional<CommandResult.Result> rejection =
         context.memoryRejection(MemoryBudget.Growth.NEW, records);
     if (rejection.isPresent()) {
@@ -198,6 +201,23 @@ public final class BackupChanges {
     }
     context.append(records);
     return DONE;
+  }
+
+  /** Omits the members of a team that has been deleted or displaced since it was selected. */
+  private List<MetadataRecord> withoutStrayMembers(List<MetadataRecord> records) {
+    Set<String> teams = new HashSet<>();
+    context.image().teams().all().forEach(it -> teams.add(it.name()));
+    List<MetadataRecord> kept = new ArrayList<>();
+    for (MetadataRecord record : records) {
+      if (record instanceof MetadataRecord.TeamChanged it) {
+        teams.add(it.team().name());
+      }
+      if (!(record instanceof MetadataRecord.TeamMemberChanged it)
+          || teams.contains(it.member().team())) {
+        kept.add(record);
+      }
+    }
+    return kept;
   }
 
   private static boolean isClusterWide(MetadataRecord record) {
@@ -210,6 +230,11 @@ public final class BackupChanges {
     ClusterImage image = context.image();
     return switch (record) {
       case MetadataRecord.ConfigChanged r -> !image.configs().of(r.resource()).containsKey(r.key());
+      case MetadataRecord.TeamChanged r ->
+          image.teams().team(r.team().name()).isEmpty()
+              && image.teams().conflict(r.team()).isEmpty();
+      case MetadataRecord.TeamMemberChanged r ->
+          image.teams().member(r.member().principal()).isEmpty();
       case MetadataRecord.AclCreated r -> !image.acls().contains(r.acl());
       case MetadataRecord.QuotaChanged r -> !image.quotas().of(r.entity()).containsKey(r.key());
       case MetadataRecord.ScramCredentialChanged r -> image.credentials().of(r.user()).isEmpty();

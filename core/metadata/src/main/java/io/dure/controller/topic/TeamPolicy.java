@@ -67,8 +67,8 @@ public final class TeamPolicy {
   }
 
   private int partitionsOf(Team team) {
-    List<TopicImage> topics = context.image().topicsOf(team);
-    context.backlog().spend(Work.ITEM, topics.size());
-    return topics.stream().mapToInt(it -> it.partitions().size()).sum();
+    int partitions = context.image().partitionCountOf(team);
+    context.backlog().spend(Work.ITEM, partitions);
+    return partitions;
   }
 }

@@ -36,6 +36,10 @@ public record Team(String name, String prefix, List<TopicRule> rules, Limits lim
       Optional<Long> consumeRate) {
     public static final Limits NONE =
         new Limits(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+
+    public boolean hasRates() {
+      return produceRate.isPresent() || consumeRate.isPresent();
+    }
   }
 
   public Team {

@@ -22,6 +22,8 @@ import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicOwner;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.RestoreImage;
+import io.dure.metadata.team.Team;
+import io.dure.metadata.team.TopicShape;
 import io.dure.model.PartitionBackup;
 import io.dure.model.PointRef;
 import io.dure.model.RestoreGap;
@@ -40,6 +42,7 @@ import io.dure.text.ProgramName;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -164,7 +167,44 @@ record RestoreRequests(BackupServices services, Downloads downloads) {
     opened.point().topics().forEach(it -> known.add(it.name()));
     reject(RestoreSelection.unknown(options.excluded(), known, ref.name()));
     reject(incompleteness(opened, options));
-    return RestorePlan.of(services, image, opened, id, options);
+    RestorePlan plan = RestorePlan.of(services, image, opened, id, options);
+    reject(teamRejection(plan, image));
+    return plan;
+  }
+
+  /**
+   * Finds before the restore begins what the controller would reject. It leaves out the rules on
+   * replicas if the controller has yet to choose their number.
+   */
+  private Optional<String> teamRejection(RestorePlan plan, ClusterImage image) {
+    Map<Team, Integer> added = new LinkedHashMap<>();
+    for (BackupChange.TopicCopy topic : plan.topics()) {
+      Team team = image.teams().ofTopic(topic.name()).orElse(null);
+      if (team == null) {
+        continue;
+      }
+      added.merge(team, topic.partitions(), Integer::sum);
+      int replicas = topic.replicationFactor();
+      boolean isChosen = replicas == 1 || replicas > 2;
+      var rules =
+          team.rules().stream().filter(it -> isChosen || !it.key().endsWith("replicas")).toList();
+      var shape =
+          new TopicShape(
+              topic.partitions(), replicas, services.settingsOf(topic.settings(), image));
+      Optional<String> rejection =
+          new Team(team.name(), team.prefix(), rules, team.limits())
+              .rejection(topic.name(), Optional.empty(), shape);
+      if (rejection.isPresent()) {
+        return rejection;
+      }
+    }
+    return added.entrySet().stream()
+        .flatMap(it ->
+            it
+                .getKey()
+                .partitionRejection(image.partitionCountOf(it.getKey()), it.getValue())
+                .stream())
+        .findFirst();
   }
 
   /** A restore omits an unavailable topic only if it excludes that by name. */

@@ -3,18 +3,23 @@ package io.dure.backup.core;
 import io.dure.config.BackupKeys;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MetadataRecord.AclCreated;
 import io.dure.metadata.MetadataRecord.ConfigChanged;
 import io.dure.metadata.MetadataRecord.QuotaChanged;
 import io.dure.metadata.MetadataRecord.ScramCredentialChanged;
 import io.dure.metadata.QuotaEntity;
+import io.dure.metadata.team.Team;
+import io.dure.metadata.team.TeamMember;
+import io.dure.metadata.team.TeamsImage;
 import io.dure.security.Acl;
 import io.dure.security.PermissionType;
 import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +29,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Decides which settings, ACLs, quotas and users of a point a restore adds. It changes no topic,
- * group or user that the cluster already has, and no value that its operator has set.
+ * Decides which settings, ACLs, quotas, users and teams of a point a restore adds. It changes no
+ * topic, group or user that the cluster already has, and no value that its operator has set.
  */
 public final class MetadataRules {
   /**
@@ -53,6 +58,9 @@ public final class MetadataRules {
     EXISTING_CLIENTS,
     EXISTING_POINTS,
     STARTUP_VALUE,
+    FEATURE_LEVEL,
+    PREFIX_IN_USE,
+    WITHOUT_TEAM,
     /** The ACL is added for each of the restored topics that it covers instead. */
     ACCESS_TO_OTHER_TOPICS
   }
@@ -108,6 +116,7 @@ public final class MetadataRules {
         default -> {} // a point also has the remote ranges, which are restored with their topics
       }
     }
+    rules.selectTeams(records);
     return new Selection(List.copyOf(rules.added), rules.omitted);
   }
 
@@ -167,6 +176,52 @@ public final class MetadataRules {
     if (!own.equals(quota.value())) {
       addUnless(quota, own.map(_ -> Reason.OWN_VALUE).or(() -> obstacle));
     }
+  }
+
+  /** A member is added only to its own team, and only with all ACLs of its role. */
+  private void selectTeams(List<MetadataRecord> records) {
+    TeamsImage own = existing.image().teams();
+    Map<String, Team> present = new HashMap<>();
+    for (MetadataRecord record : records) {
+      if (record instanceof MetadataRecord.TeamChanged(Team team)) {
+        if (!own.team(team.name()).equals(Optional.of(team))) {
+          addUnless(record, obstacleTo(team));
+        }
+        if (added.contains(record)
+            || own.team(team.name()).filter(it -> it.prefix().equals(team.prefix())).isPresent()) {
+          present.put(team.name(), team);
+        }
+      } else if (record instanceof MetadataRecord.TeamMemberChanged(TeamMember member)
+          && !own.member(member.principal()).equals(Optional.of(member))) {
+        Team team = present.get(member.team());
+        boolean fits =
+            team != null
+                && member.role().acls(team, member.principal()).stream().allMatch(this::willHave);
+        addUnless(
+            record,
+            own.member(member.principal())
+                .map(_ -> Reason.OWN_VALUE)
+                .or(() -> Optional.of(Reason.WITHOUT_TEAM).filter(_ -> !fits)));
+      }
+    }
+  }
+
+  private Optional<Reason> obstacleTo(Team team) {
+    TeamsImage own = existing.image().teams();
+    if (!FeatureLevel.RELEASE_0_5.isReached(existing.image())) {
+      return Optional.of(Reason.FEATURE_LEVEL);
+    } else if (own.team(team.name()).isPresent()) {
+      return Optional.of(Reason.OWN_VALUE);
+    }
+    boolean hasTopics =
+        team.topicPrefixes().stream()
+            .anyMatch(it -> affectsExisting(ResourcePattern.prefixed(ResourceType.TOPIC, it)));
+    return Optional.of(Reason.PREFIX_IN_USE)
+        .filter(_ -> hasTopics || own.conflict(team).isPresent());
+  }
+
+  private boolean willHave(Acl acl) {
+    return existing.image().acls().contains(acl) || added.contains(new AclCreated(acl));
   }
 
   private boolean hasUser(String name) {

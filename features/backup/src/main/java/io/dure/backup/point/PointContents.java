@@ -192,6 +192,7 @@ record PointContents(
   private static boolean isPortable(MetadataRecord record) {
     return switch (record) {
       case MetadataRecord.AclCreated _, MetadataRecord.QuotaChanged _ -> true;
+      case MetadataRecord.OfTeam _ -> true;
       case ConfigChanged r when r.resource().kind() != ConfigResource.Kind.BROKER -> true;
       case ConfigChanged r ->
           r.resource().equals(ConfigResource.ALL_BROKERS)

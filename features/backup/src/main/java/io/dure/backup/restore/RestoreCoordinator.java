@@ -132,11 +132,16 @@ public final class RestoreCoordinator {
         });
   }
 
-  /** The ACLs precede the topics that they protect. */
+  /**
+   * The ACLs precede the topics that they protect. The teams follow them, because a topic may be
+   * older than a rule of its team.
+   */
   private Async<Unit> createTopics(RestorePlan plan) {
     return RestoredMetadata.of(services, plan)
-        .then(this::addMetadata)
-        .then(_ -> Async.each(inRequests(plan.topics()), 1, this::addTopics))
+        .then(metadata ->
+            addMetadata(metadata)
+                .then(_ -> Async.each(inRequests(plan.topics()), 1, this::addTopics))
+                .then(_ -> Async.inGroups(metadata.teams(), 1, 1, this::addRecords)))
         .accept(_ -> hasTopics = true);
   }
 

@@ -30,11 +30,15 @@ import java.util.stream.Collectors;
  *
  * @param units the encoded records, in units that a request must not divide, because a user or a
  *     group with some of its records would count as existing
+ * @param teams the encoded records of each team and its members
  * @param changes a line for each record that is added or omitted
  * @param notices the omissions that the operator must confirm
  */
 public record RestoredMetadata(
-    List<List<ByteBuffer>> units, List<String> changes, List<String> notices) {
+    List<List<ByteBuffer>> units,
+    List<List<ByteBuffer>> teams,
+    List<String> changes,
+    List<String> notices) {
   /** These bound the size of the plan. */
   private static final int MAX_CHANGES = 10_000;
 
@@ -53,9 +57,10 @@ public record RestoredMetadata(
 
   private static RestoredMetadata of(MetadataRules.Selection selection) {
     Map<Object, List<ByteBuffer>> units = new LinkedHashMap<>();
+    Map<Object, List<ByteBuffer>> teams = new LinkedHashMap<>();
     Set<String> lines = new LinkedHashSet<>();
     for (MetadataRecord record : selection.added()) {
-      units
+      (record instanceof MetadataRecord.OfTeam ? teams : units)
           .computeIfAbsent(ownerOf(record), _ -> new ArrayList<>())
           .add(ByteBuffer.wrap(MetadataCodec.encode(record)));
       lines.add("adds " + text(record));
@@ -74,7 +79,8 @@ public record RestoredMetadata(
     if (lines.size() > MAX_CHANGES) {
       changes.add("adds or omits " + (lines.size() - MAX_CHANGES) + " more");
     }
-    return new RestoredMetadata(List.copyOf(units.values()), changes, notices);
+    return new RestoredMetadata(
+        List.copyOf(units.values()), List.copyOf(teams.values()), changes, notices);
   }
 
   private static Object ownerOf(MetadataRecord record) {
@@ -82,6 +88,8 @@ public record RestoredMetadata(
       case ScramCredentialChanged it -> it.user();
       case ConfigChanged it -> it.resource();
       case QuotaChanged it -> it.entity();
+      case MetadataRecord.TeamChanged it -> it.team().name();
+      case MetadataRecord.TeamMemberChanged it -> it.member().team();
       default -> record;
     };
   }
@@ -93,6 +101,9 @@ public record RestoredMetadata(
       case EXISTING_GROUP -> "because the group exists in this cluster";
       case EXISTING_CLIENTS -> "to leave the clients of this cluster unchanged";
       case EXISTING_POINTS -> "because this cluster's restore points would expire earlier";
+      case FEATURE_LEVEL -> "because the upgrade of this cluster is not finalized";
+      case PREFIX_IN_USE -> "because topics or a team of this cluster use the prefix";
+      case WITHOUT_TEAM -> "because the team or the ACLs of the role are not restored";
       case STARTUP_VALUE -> "because a broker was started with its own value";
       case ACCESS_TO_OTHER_TOPICS ->
           "except for the restored topics, to leave the access to others unchanged";
@@ -110,6 +121,8 @@ public record RestoredMetadata(
                       it.key(),
                       it.value().map(RestoredMetadata::number).orElse(""),
                       text(it.entity()));
+          case MetadataRecord.TeamChanged it -> it.team().text();
+          case MetadataRecord.TeamMemberChanged it -> it.member().text();
           case AclCreated it -> "ACL " + it.acl().text();
           case ScramCredentialChanged it -> "user " + it.user();
           default -> throw new IllegalArgumentException("not restored: " + record.getClass());

@@ -284,6 +284,15 @@ final class InterfaceSamples {
           "user show ann",
           "acl add ann --write orders",
           "acl list",
+          "team create web --storage 1GiB --require replicas>=1",
+          "team alter web --partitions 10",
+          "team add web ann --role owner",
+          "team share web bob --read web.orders",
+          "team list",
+          "team show web",
+          "team unshare web bob",
+          "team remove web ann",
+          "team delete web",
           "acl check ann write topic orders",
           "acl remove ann --write orders");
       String password = dure.sample("user password ann --no-files").at("/client/password").asText();
