@@ -12,11 +12,14 @@ import io.dure.console.node.LocalNode;
 import io.dure.doctor.SampleBackup;
 import io.dure.http.Query;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.team.Team;
+import io.dure.metadata.team.TeamUsage;
 import io.dure.model.BackupStatus;
 import io.dure.model.BalanceOutlook;
 import io.dure.model.MirrorPhase;
 import io.dure.model.Traffic;
 import io.dure.rpc.RegistryStatus;
+import io.dure.rpc.TeamReport;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -74,6 +77,10 @@ class MetricsReferenceTest {
               Each broker reports its own replicas; sum them across brokers. Of more than 200 topics, it reports the 100 largest, and then
               those with the most traffic since its start.\
               """),
+          new Section(
+              "Teams",
+              "team",
+              "Every [team](../secure/teams.md) has these. Sum the counters across brokers."),
           new Section(
               "Groups",
               "group|topic_lag",
@@ -205,6 +212,22 @@ class MetricsReferenceTest {
     node.apply(
         new MetadataRecord.TopicConfigured(
             FakeNode.topicId("orders"), "remote.storage.enable", Optional.of("true")));
+    var limits =
+        new Team.Limits(Optional.of(9L), Optional.of(9), Optional.empty(), Optional.empty());
+    var team = new Team("web", "web.", List.of(), limits);
+    node.apply(new MetadataRecord.TeamChanged(team));
+    node.teams =
+        List.of(
+            new TeamReport(
+                team,
+                List.of(),
+                List.of(),
+                1,
+                Optional.of(TeamUsage.NONE),
+                true,
+                List.of(),
+                List.of(),
+                List.of()));
     var page = new MetricsPage(node, new Events(node::wallMs), new GroupLag(node, node.admin));
     return new String(
         page.handle(Query.of("GET", "/metrics", "", "")).body(), StandardCharsets.UTF_8);

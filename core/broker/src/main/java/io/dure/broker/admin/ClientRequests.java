@@ -52,7 +52,7 @@ public record ClientRequests(
         .read(
             ListClients.class,
             Permission.cluster(DESCRIBE)
-                .when("for other users' clients")
+                .when("for clients outside the user's team")
                 .and(topic(DESCRIBE))
                 .and(group(DESCRIBE)),
             (query, context, done, rejected) ->
@@ -120,7 +120,7 @@ public record ClientRequests(
   private Optional<Set<String>> visibleUsers(RequestContext context) {
     return context.access().allowsQuietlyOnCluster(DESCRIBE)
         ? Optional.empty()
-        : Optional.of(Set.of(context.principal()));
+        : Optional.of(cluster.image().teams().teammatesOf(context.principal()));
   }
 
   private void list(

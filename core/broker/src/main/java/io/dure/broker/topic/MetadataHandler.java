@@ -18,11 +18,13 @@ import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -84,7 +86,7 @@ public final class MetadataHandler implements Handler<MetadataRequestData, Metad
         cluster,
         context.loop(),
         image -> forbidden.stream().allMatch(name -> image.topic(name).isPresent()),
-        () -> create(missing, context, () -> respond(request, context, forbidden, reply)));
+        () -> create(missing, context, reply, next -> respond(request, context, forbidden, next)));
   }
 
   private void respond(
@@ -130,12 +132,34 @@ public final class MetadataHandler implements Handler<MetadataRequestData, Metad
                 : image.topic(Ids.topic(topic.topicId())).stream());
   }
 
-  private void create(Set<String> missing, RequestContext context, Runnable then) {
+  private void create(
+      Set<String> missing,
+      RequestContext context,
+      Reply<MetadataResponseData> reply,
+      Consumer<Reply<MetadataResponseData>> then) {
     if (missing.isEmpty()) {
-      then.run();
-    } else {
-      creation.create(missing, cluster.nowMs() + CREATION_WAIT_MS, context, then);
+      then.accept(reply);
+      return;
     }
+    Set<String> violations = new HashSet<>();
+    creation.create(
+        missing,
+        cluster.nowMs() + CREATION_WAIT_MS,
+        context,
+        violations,
+        () -> then.accept(violations.isEmpty() ? reply : reporting(Set.copyOf(violations), reply)));
+  }
+
+  /** Tells the client that a team's rules prevent the topics, which it would otherwise await. */
+  private static Reply<MetadataResponseData> reporting(
+      Set<String> violations, Reply<MetadataResponseData> reply) {
+    return reply.onSend(response -> {
+      response.topics().stream()
+          .filter(it -> it.errorCode() == WireError.UNKNOWN_TOPIC_OR_PARTITION.code())
+          .filter(it -> violations.contains(it.name()))
+          .forEach(it -> it.setErrorCode(WireError.POLICY_VIOLATION.code()));
+      reply.send(response);
+    });
   }
 
   private Set<String> topicsToCreate(MetadataRequestData request, RequestContext context) {

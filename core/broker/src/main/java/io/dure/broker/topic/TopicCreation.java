@@ -13,6 +13,7 @@ import io.dure.metadata.TopicOwner;
 import io.dure.runtime.loop.Loop;
 import io.dure.wire.WireError;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -49,6 +50,18 @@ public final class TopicCreation {
    */
   public void create(
       Collection<String> names, long deadlineMs, RequestContext context, Runnable then) {
+    create(names, deadlineMs, context, new HashSet<>(), then);
+  }
+
+  /**
+   * @param violations receives the topics of teams that the controller has rejected by policy
+   */
+  void create(
+      Collection<String> names,
+      long deadlineMs,
+      RequestContext context,
+      Set<String> violations,
+      Runnable then) {
     var request = new CreateTopicsRequestData().setTimeoutMs(MAX_WAIT_MS);
     names.stream()
         .filter(name -> TopicOwner.isInternal(name) || context.allowance().tryCountPartitions(1))
@@ -68,6 +81,10 @@ public final class TopicCreation {
           response.topics().stream()
               .filter(topic -> topic.numPartitions() > 1 && !TopicOwner.isInternal(topic.name()))
               .forEach(topic -> context.allowance().countPartitions(topic.numPartitions() - 1));
+          response.topics().stream()
+              .filter(it -> it.errorCode() == WireError.POLICY_VIOLATION.code())
+              .filter(it -> cluster.image().teams().ofTopic(it.name()).isPresent())
+              .forEach(it -> violations.add(it.name()));
           var entries = new Entries();
           response.topics().stream()
               .filter(topic -> !TopicOwner.isInternal(topic.name()))

@@ -7,6 +7,9 @@ import io.dure.broker.request.Allowance;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.QuotaEntity;
 import io.dure.metadata.QuotaEntity.Kind;
+import io.dure.metadata.team.Team;
+import io.dure.metadata.team.TeamMember;
+import io.dure.metadata.team.TeamRole;
 import io.dure.text.QuotaWait;
 import io.dure.wire.ConnectionSignals;
 import java.net.InetAddress;
@@ -92,6 +95,30 @@ class ClientQuotasTest {
   void usageIsNotTrackedWithoutQuotas() {
     assertThat(of("ann", "loader", 1)).isSameAs(Allowance.UNLIMITED);
     assertThat(cluster.loop.timers()).isZero();
+  }
+
+  @Test
+  void membersShareTheRatesOfTheirTeamBesideTheirOwn() {
+    var limits =
+        new Team.Limits(Optional.empty(), Optional.empty(), Optional.of(100L), Optional.of(200L));
+    cluster.write(
+        new MetadataRecord.TeamChanged(new Team("web", "web.", List.of(), limits)),
+        new MetadataRecord.TeamMemberChanged(new TeamMember("User:ann", "web", TeamRole.WRITER)),
+        new MetadataRecord.TeamMemberChanged(new TeamMember("User:bob", "web", TeamRole.WRITER)));
+
+    assertThat(produce("ann", "a", 1_000)).isZero();
+    assertThat(produce("bob", "b", 600)).isEqualTo(5_000);
+    assertThat(produce("eve", "a", 1_000_000)).isZero();
+    assertThat(quotas.recentWaits())
+        .map(it -> it.doublingCommand())
+        .containsExactly("team alter web --produce 200");
+
+    set(QuotaKind.PRODUCE, Map.of(Kind.USER, ANN), 1e9);
+    assertThat(produce("ann", "a", 100)).as("a larger quota of its own").isEqualTo(6_000);
+    set(QuotaKind.FETCH, Map.of(Kind.USER, ANN), 10);
+    assertThat(of("ann", "a", 1).fetchBytes()).isEqualTo(110);
+    assertThat(of("bob", "b", 1).tryCountFetch(2_400)).isTrue();
+    assertThat(of("ann", "a", 1).tryStartFetch()).isFalse();
   }
 
   @Test

@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The teams and their members. Immutable. */
 public final class TeamsImage {
@@ -71,6 +73,17 @@ public final class TeamsImage {
   /** Returns the members of all teams, sorted by principal. */
   public Collection<TeamMember> members() {
     return members.values();
+  }
+
+  /** Returns the principal and the other members of its team. */
+  public Set<String> teammatesOf(String principal) {
+    Set<String> all = new HashSet<>(Set.of(principal));
+    member(principal)
+        .ifPresent(own ->
+            members().stream()
+                .filter(it -> it.team().equals(own.team()))
+                .forEach(it -> all.add(it.principal())));
+    return all;
   }
 
   /** Returns why the team cannot be added, or replace the one of its name. */

@@ -19,7 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * fast producer therefore exceeds the limit by less than that space, and not by its rate.
  *
  * <p>While leaders change, the reports omit or repeat partitions. Such a sum is ignored, unless
- * that lasts for {@value #MAX_INCOMPLETE_MS} ms.
+ * that lasts for {@value #MAX_INCOMPLETE_MS} ms. A team that has not been measured yet may write,
+ * because a restart must not reject the records of teams within their limits.
  */
 public final class TeamStorage {
   static final long MAX_INCOMPLETE_MS = 10_000;
