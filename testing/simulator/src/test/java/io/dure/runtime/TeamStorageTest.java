@@ -116,6 +116,7 @@ class TeamStorageTest {
   void fullTeamWritesNothingWhileControllersAndLeadersFail() {
     flood(5_000);
     long before = committedBytes;
+    limit(before); // so that a sum without one broker is below the limit
 
     for (int round = 0; round < 3; round++) {
       NodeId controller = client.controller().metadata().leader().orElseThrow();

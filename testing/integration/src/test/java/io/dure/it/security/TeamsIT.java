@@ -6,6 +6,7 @@ import io.dure.it.fixture.DureProcess.Result;
 import io.dure.it.fixture.SecureFork;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -78,26 +79,30 @@ class TeamsIT {
                   Map.of("transactional.id", "web.txn", "transaction.timeout.ms", "300000"));
           var pay =
               producer(cluster, "bob", Map.of("retries", "0", "enable.idempotence", "false"))) {
-        open.initTransactions();
-        open.beginTransaction();
-        open.send(new ProducerRecord<>("web.clicks", 0, "open", "")).get();
-        List<Future<RecordMetadata>> sent = new ArrayList<>();
-        for (int i = 0; i < RECORDS; i++) {
-          sent.add(web.send(new ProducerRecord<>("web.clicks", i % 3, "k" + i, VALUE)));
-        }
+        try {
+          open.initTransactions();
+          open.beginTransaction();
+          open.send(new ProducerRecord<>("web.clicks", 0, "open", "")).get();
+          List<Future<RecordMetadata>> sent = new ArrayList<>();
+          for (int i = 0; i < RECORDS; i++) {
+            sent.add(web.send(new ProducerRecord<>("web.clicks", i % 3, "k" + i, VALUE)));
+          }
 
-        assertThat(awaitOutput(cluster, "web-api", "team show web", "has reached its limit"))
-            .contains("web.clicks");
-        assertThat(dure(cluster, "admin", "doctor").out()).contains("Team web stores");
-        pay.send(new ProducerRecord<>("pay.orders", VALUE)).get();
-        open.commitTransaction();
-        assertThat(run(cluster, "ann", "client list")).contains("web-api").doesNotContain("bob");
-        assertThat(sent.getLast().isDone()).isFalse();
+          assertThat(awaitOutput(cluster, "web-api", "team show web", "has reached its limit"))
+              .contains("web.clicks");
+          assertThat(dure(cluster, "admin", "doctor").out()).contains("Team web stores");
+          pay.send(new ProducerRecord<>("pay.orders", VALUE)).get();
+          open.commitTransaction();
+          assertThat(run(cluster, "ann", "client list")).contains("web-api").doesNotContain("bob");
+          assertThat(sent.getLast().isDone()).isFalse();
 
-        run(cluster, "admin", "team alter web --storage 1GiB");
-        for (int i = 0; i < RECORDS; i++) {
-          assertThat(sent.get(i).get().offset())
-              .isGreaterThan(i < 3 ? -1 : sent.get(i - 3).get().offset());
+          run(cluster, "admin", "team alter web --storage 1GiB");
+          for (int i = 0; i < RECORDS; i++) {
+            assertThat(sent.get(i).get().offset())
+                .isGreaterThan(i < 3 ? -1 : sent.get(i - 3).get().offset());
+          }
+        } finally {
+          web.close(Duration.ZERO); // after a failure, its records would wait for their timeout
         }
       }
 
