@@ -126,7 +126,7 @@ final class Examples {
       dure acl remove billing --read orders
       dure acl remove billing --all
       dure acl check billing read topic orders
-      dure team create web --storage 500GiB --partitions 300 --require 'replicas>=3'
+      dure team create web --storage 500GiB --require 'replicas>=3'
       dure team alter web --storage 1TiB --require 'retention.ms<=30d'
       dure team alter web --partitions none --drop-rule replicas
       dure team list
