@@ -48,9 +48,14 @@ public sealed interface BackupRequest<R> extends TypedRequest<R> {
   @Id(83)
   record Hold(UUID cut) implements BackupRequest<Step> {}
 
-  /** Notes the high watermarks of the pinned partitions of group offsets, or of all others. */
+  /**
+   * Notes the high watermarks of the pinned partitions of group offsets, or of all others.
+   *
+   * @param only limits the others to this partition, whose noted end is replaced
+   */
   @Id(84)
-  record ReadEnds(UUID cut, boolean ofGroups) implements BackupRequest<Step> {}
+  record ReadEnds(UUID cut, boolean ofGroups, @Tag(0) Optional<PartitionId> only)
+      implements BackupRequest<Step> {}
 
   /** Ends the hold, and confirms that it has lasted and that no pinned partition has moved. */
   @Id(85)

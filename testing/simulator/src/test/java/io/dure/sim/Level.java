@@ -7,6 +7,7 @@ import io.dure.sim.balance.DiskSimulation;
 import io.dure.sim.balance.MoveSimulation;
 import io.dure.sim.balance.TrafficSimulation;
 import io.dure.sim.combined.CombinedSimulation;
+import io.dure.sim.combined.SchemasWorld;
 import io.dure.sim.compaction.CompactionSimulation;
 import io.dure.sim.core.CoreSimulation;
 import io.dure.sim.group.GroupSimulation;
@@ -53,6 +54,7 @@ public record Level(String name, int weight, int patchSeeds, List<Simulation> si
           of("backup", 3, new BackupSimulation()),
           of("tiers", 3, new TiersSimulation()),
           of("history", 4, new HistorySimulation()),
+          of("schemas", 1, Simulation.of("schema-moves", SchemasWorld::run)),
           of("combined", 6, new CombinedSimulation()));
 
   static Level of(String name, int weight, Simulation... simulations) {

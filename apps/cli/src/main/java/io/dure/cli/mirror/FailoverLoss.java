@@ -3,6 +3,7 @@ package io.dure.cli.mirror;
 import static io.dure.text.Json.object;
 
 import io.dure.cli.terminal.Plural;
+import io.dure.metadata.RegistryTopic;
 import io.dure.model.CopySeal;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorReport;
@@ -65,6 +66,10 @@ record FailoverLoss(
 
     Optional<Long> lost() {
       return sourceEnd.flatMap(source -> end.map(copy -> Math.max(0, source - copy)));
+    }
+
+    boolean isComplete() {
+      return isExact && lost().equals(Optional.of(0L));
     }
 
     int aborted() {
@@ -144,6 +149,11 @@ record FailoverLoss(
           .ifPresent(at ->
               lines.add(
                   "The copy was last complete at " + at.truncatedTo(ChronoUnit.SECONDS) + "."));
+    }
+    if (partitions.stream()
+        .anyMatch(it -> it.topic().equals(RegistryTopic.NAME) && !it.isComplete())) {
+      lines.add(
+          "The newest records may lack their schemas, because _schemas is copied independently.");
     }
     lines.add(
         offsetsAgeMs

@@ -37,6 +37,19 @@ class FailoverLossTest {
   }
 
   @Test
+  void missingSchemasAreMentionedUnlessTheirCopyIsKnownToBeComplete() {
+    var behind = topic("_schemas", MirrorPhase.FOLLOWING, unreachable(0, 7, 7));
+    var complete = topic("_schemas", MirrorPhase.FAILED_OVER, sealed(0, 7, Optional.of(7L)));
+
+    assertThat(FailoverLoss.of(mirror(REACHABLE, behind), List.of(behind)).records())
+        .anyMatch(it -> it.contains("may lack their schemas"));
+    assertThat(FailoverLoss.of(mirror(REACHABLE, complete), List.of(complete)).records())
+        .noneMatch(it -> it.contains("schemas"));
+    assertThat(FailoverLoss.of(BEFORE, BEFORE.topics()).records())
+        .noneMatch(it -> it.contains("schemas"));
+  }
+
+  @Test
   void lossIsRepeatedOnlyIfItDiffersFromThePreview() {
     FailoverLoss expected = FailoverLoss.of(BEFORE, BEFORE.topics());
     FailoverLoss smaller =

@@ -18,6 +18,7 @@ import io.dure.broker.request.ManualPermission;
 import io.dure.controller.state.TopicNames;
 import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.RegistryTopic;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicOwner;
 import io.dure.metadata.backup.BackupChange;
@@ -99,7 +100,12 @@ record RestoreRequests(BackupServices services, Downloads downloads) {
             .filter(it -> !it.internal())
             .map(TopicImage::name)
             .collect(Collectors.toSet());
-    reject(rejection(image, options).or(() -> RestoreSelection.conflict(options, existing)));
+    Set<String> conflicting = new HashSet<>(existing);
+    if (options.topics().isEmpty()) {
+      // The cluster keeps its registry, and the plan says whether that has the point's schemas.
+      RegistryTopic.served(image).ifPresent(it -> conflicting.remove(it.name()));
+    }
+    reject(rejection(image, options).or(() -> RestoreSelection.conflict(options, conflicting)));
     UUID id = services.newId();
     Optional<UUID> previous = image.backup().restore().map(RestoreImage::id);
     return services

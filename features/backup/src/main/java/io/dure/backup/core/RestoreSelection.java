@@ -1,6 +1,7 @@
 package io.dure.backup.core;
 
 import io.dure.base.Check;
+import io.dure.metadata.RegistryTopic;
 import io.dure.model.RestoreOptions;
 import io.dure.text.PrintableText;
 import io.dure.text.ProgramName;
@@ -22,7 +23,10 @@ public final class RestoreSelection {
     if (options.newName().isPresent() && options.topics().size() != 1) {
       return Optional.of("--as requires exactly one --topic.");
     }
-    if (!options.topics().isEmpty() && !options.excluded().isEmpty()) {
+    // The schemas are the only topic that a selection includes without naming it.
+    if (!options.topics().isEmpty()
+        && options.excluded().stream()
+            .anyMatch(it -> !it.equals(RegistryTopic.NAME) || options.selects(it))) {
       return Optional.of("--topic and --exclude cannot be combined.");
     }
     if (options.topics().isEmpty() && !Set.copyOf(options.excluded()).containsAll(existing)) {

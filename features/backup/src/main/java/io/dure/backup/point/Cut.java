@@ -13,6 +13,7 @@ import io.dure.base.TopicId;
 import io.dure.broker.request.InternalTopics;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
+import io.dure.metadata.RegistryTopic;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.backup.BackupImage;
 import io.dure.model.BackupFloor;
@@ -47,7 +48,8 @@ import java.util.stream.Stream;
  *   <li>The transaction coordinators hold commits, so each transaction has all commit markers or
  *       none.
  *   <li>The leaders note the ends of {@code __consumer_offsets}, and then all others, so no offset
- *       covers input whose output is missing.
+ *       covers input whose output is missing. The end of {@code _schemas} is last, because a schema
+ *       is committed before its records.
  *   <li>The coordinators and leaders confirm that none was replaced meanwhile.
  * </ol>
  */
@@ -118,9 +120,21 @@ final class Cut {
     return toAll(node -> new BackupRequest.Pin(id, byLeader.getOrDefault(node, List.of()), token))
         .accept(_ -> pinned = services.image().backup())
         .then(_ -> toAll(_ -> new BackupRequest.Hold(id)))
-        .then(_ -> toAll(_ -> new BackupRequest.ReadEnds(id, true)))
-        .then(_ -> toAll(_ -> new BackupRequest.ReadEnds(id, false)))
+        .then(_ -> toAll(_ -> new BackupRequest.ReadEnds(id, true, Optional.empty())))
+        .then(_ -> toAll(_ -> new BackupRequest.ReadEnds(id, false, Optional.empty())))
+        .then(_ -> readSchemasAgain(image))
         .then(_ -> onAll(this::release));
+  }
+
+  /** The topic of another registry gets the same order, which costs one request. */
+  private Async<Unit> readSchemasAgain(ClusterImage image) {
+    Optional<PartitionId> schemas =
+        image.topic(RegistryTopic.NAME).map(it -> new PartitionId(it.id(), 0));
+    var request = new BackupRequest.ReadEnds(id, false, schemas);
+    return onAll(node ->
+        schemas.filter(byLeader.getOrDefault(node, List.of())::contains).isPresent()
+            ? services.step(node, request)
+            : Async.DONE);
   }
 
   private Async<Unit> toAll(Function<NodeId, BackupRequest<BackupRequest.Step>> request) {

@@ -4,6 +4,7 @@ import io.dure.backup.host.BackupServices;
 import io.dure.base.TopicId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
+import io.dure.metadata.RegistryTopic;
 import io.dure.metadata.TopicImage;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,12 +31,14 @@ final class UnavailableTopics {
 
   /**
    * Returns the topics that every attempt has found unavailable for some time. A point cannot omit
-   * an internal topic, on which the consistency of all others depends.
+   * an internal topic, on which the consistency of all others depends, or the schemas of their
+   * records.
    */
   Set<TopicId> omitted(ClusterImage image) {
     Set<TopicId> topics =
         services.backedUpTopics(image).stream()
             .filter(it -> !it.internal() && !it.isDeleted())
+            .filter(it -> !RegistryTopic.isEnabled(it.name(), it.configs()))
             .filter(topic -> topic.partitions().stream().anyMatch(it -> !isAvailable(it, image)))
             .map(TopicImage::id)
             .collect(Collectors.toCollection(HashSet::new));

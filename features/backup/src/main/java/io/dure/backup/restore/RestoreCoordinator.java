@@ -121,6 +121,11 @@ public final class RestoreCoordinator {
                     id(),
                     restore.options()))
         .map(plan -> {
+          if (plan.notices().contains(RestoredSchemas.CONFLICT)
+              && !restore.notices().contains(RestoredSchemas.CONFLICT)) {
+            throw BackupException.permanent(
+                "The cluster has got its own _schemas since the restore was planned, so schema IDs may conflict. Cancel the restore, and start it again.");
+          }
           for (BackupChange.TopicCopy topic : plan.topics()) {
             for (SourcePartition it : plan.partitionsOf(topic)) {
               wanted.put(new PartitionId(topic.id(), it.id().index()), it.end() - it.start());

@@ -20,6 +20,7 @@ import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MetadataRecord.AclCreated;
 import io.dure.metadata.NodeRoles;
+import io.dure.metadata.RegistryTopic;
 import io.dure.metadata.TopicSettings;
 import io.dure.metadata.TwoReplicas;
 import io.dure.metadata.backup.BackupChange.TopicCopy;
@@ -29,6 +30,7 @@ import io.dure.metadata.format.MetadataFormatException;
 import io.dure.model.PartitionBackup;
 import io.dure.model.RestoreOptions;
 import io.dure.text.PrintableText;
+import io.dure.text.ProgramName;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -79,7 +81,12 @@ public record RestorePlan(
       throw permanent(unknown.get());
     }
     Set<String> selected = RestoreSelection.of(options, available);
-    List<String> notices = new ArrayList<>();
+    var schemas = RestoredSchemas.of(all, options, image);
+    selected.remove(RegistryTopic.NAME);
+    if (schemas.isRestored()) {
+      selected.add(RegistryTopic.NAME);
+    }
+    List<String> notices = new ArrayList<>(schemas.notice().stream().toList());
 
     List<MetadataRecord> metadata = new ArrayList<>();
     if (options.hasMetadata()) {
@@ -99,7 +106,8 @@ public record RestorePlan(
     for (RestorePoint.Topic topic :
         all.stream().filter(it -> selected.contains(it.name())).toList()) {
       sources.put(topic.id(), topic);
-      String name = options.newName().orElse(topic.name());
+      String name =
+          options.newName().filter(_ -> options.selects(topic.name())).orElse(topic.name());
       Consumer<String> notice =
           text -> byNotice.computeIfAbsent(text, _ -> new ArrayList<>()).add(name);
       TopicCopy copy =
@@ -251,7 +259,15 @@ public record RestorePlan(
         settings.put(it.key(), it.defaultValue()); // a tiered topic has ignored these defaults
       }
     }
+    // The registry ignores such defaults, and --config unless --topic names it.
+    boolean isRegistry = RegistryTopic.isEnabled(name, topic.settings());
+    if (isRegistry) {
+      settings.clear();
+    }
     settings.putAll(topic.settings());
+    if (!isRegistry) {
+      settings.remove(TopicKeys.REGISTRY.key());
+    }
     settings.remove(TopicKeys.LEADER_THROTTLED.key());
     settings.remove(TopicKeys.FOLLOWER_THROTTLED.key());
 
@@ -260,7 +276,9 @@ public record RestorePlan(
     if (replicas < topic.replicationFactor()) {
       notice.accept("The replication factor is reduced to the number of brokers");
     }
-    settings.putAll(options.settings());
+    if (!isRegistry || options.topics().contains(topic.name())) {
+      settings.putAll(options.settings());
+    }
     if (brokers > 2 && TwoReplicas.needsThird(replicas, settings)) {
       notice.accept("A topic with two replicas and no min.insync.replicas of its own gets three");
     }
@@ -270,12 +288,20 @@ public record RestorePlan(
     }
     Map<String, Optional<String>> requested = new LinkedHashMap<>();
     settings.forEach((key, value) -> requested.put(key, Optional.of(value)));
-    Optional<String> rejection = TopicSettings.rejection(requested);
+    Optional<String> rejection =
+        TopicSettings.rejection(requested)
+            .or(() -> RegistryTopic.rejection(name, topic.partitions().size(), settings));
     if (rejection.isEmpty() && TopicKeys.REMOTE_STORAGE_ENABLE.get(settings)) {
       rejection = TieredTopics.conflict(services.settingsOf(settings, image), false);
     }
     if (rejection.isPresent()) {
       throw permanent("Topic '%s' cannot have its settings: %s".formatted(name, rejection.get()));
+    }
+
+    if (RegistryTopic.isEnabled(name, settings) && !FeatureLevel.RELEASE_0_5.isReached(image)) {
+      throw permanent(
+          "The schemas of the point need a finalized upgrade. Run %s upgrade finalize, or add --exclude %s."
+              .formatted(ProgramName.DURE, name));
     }
 
     TopicSettings effective = services.settingsOf(settings, image);

@@ -115,9 +115,10 @@ final class LocalCut {
     });
   }
 
-  Async<Unit> readEnds(boolean ofGroups) {
+  Async<Unit> readEnds(boolean ofGroups, Optional<PartitionId> only) {
     List<PartitionId> wanted =
         pins.keySet().stream()
+            .filter(it -> only.orElse(it).equals(it))
             .filter(it -> (ownerOf(it) == TopicOwner.GROUPS) == ofGroups)
             .toList();
     return services

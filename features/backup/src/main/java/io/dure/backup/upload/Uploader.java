@@ -89,7 +89,9 @@ public final class Uploader {
     services.serve(peers, BackupRequest.Pin.class, this::pin);
     services.serve(peers, BackupRequest.Hold.class, it -> cutOf(it.cut()).hold());
     services.serve(
-        peers, BackupRequest.ReadEnds.class, it -> cutOf(it.cut()).readEnds(it.ofGroups()));
+        peers,
+        BackupRequest.ReadEnds.class,
+        it -> cutOf(it.cut()).readEnds(it.ofGroups(), it.only()));
     services.serve(
         peers,
         BackupRequest.Release.class,

@@ -2,9 +2,10 @@ package io.dure.mirror.check;
 
 import io.dure.base.TopicId;
 import io.dure.metadata.MirrorsImage;
+import io.dure.metadata.RegistryTopic;
 import io.dure.mirror.source.SourceMetadata;
 
-/** Notes unmatched patterns, existing copies and topics without IDs. */
+/** Notes unmatched patterns, omitted schemas, existing copies and topics without IDs. */
 final class NamesCheck {
   private NamesCheck() {}
 
@@ -13,6 +14,12 @@ final class NamesCheck {
     var names = inspection.metadata().topics().keySet();
     findings.noteUnmatched("--topics", inspection.options().topics(), names);
     findings.noteUnmatched("--exclude", inspection.options().excludedTopics(), names);
+    if (names.contains(RegistryTopic.NAME)
+        && !inspection.selection().copiesTopic(RegistryTopic.NAME, false)) {
+      findings.note(
+          "The selection omits the topic _schemas, so this cluster will lack the schemas of the copied records.",
+          "Select _schemas too, unless the applications keep their present schema registry.");
+    }
     for (SourceMetadata.Topic topic : inspection.topics()) {
       noteExistingCopy(inspection, topic.name());
       if (topic.id().equals(TopicId.ZERO)) {

@@ -69,6 +69,15 @@ class SourceCheckTest extends SourceCheckFixture {
   }
 
   @Test
+  void selectionWithoutTheSchemasIsNoted() {
+    link.topic("_schemas", 1);
+    assertThat(findings()).doesNotContain("omits the topic _schemas");
+
+    options = new MirrorOptions(List.of("orders"), List.of(), List.of(), true, 1, false, false);
+    assertThat(findings()).contains("omits the topic _schemas");
+  }
+
+  @Test
   void invalidPatternWithAnAsteriskGetsAHint() {
     options = new MirrorOptions(List.of("*"), List.of(), List.of(), true, 1, false, false);
     assertThat(options.rejection().orElseThrow()).contains("use '.*'");

@@ -14,6 +14,7 @@ import io.dure.sim.store.StoreContents;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -33,10 +34,14 @@ record Run(
   private static final long RETRY_MS = 50;
 
   static Run of(long seed, Trace.Sink sink) {
+    return of(seed, sink, Profile::pick);
+  }
+
+  static Run of(long seed, Trace.Sink sink, Function<SimRng, Profile> profile) {
     var rng = new SimRng(seed ^ 0xC0B1EDL);
     var scheduler = new SimScheduler();
     return new Run(
-        Profile.pick(rng),
+        profile.apply(rng),
         scheduler,
         rng,
         sink,

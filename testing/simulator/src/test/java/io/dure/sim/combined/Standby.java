@@ -150,7 +150,7 @@ final class Standby {
   }
 
   /** Makes the topics writable, and returns the ends of their copied records. */
-  private Map<Partition, Long> switchOver(boolean failover) {
+  Map<Partition, Long> switchOver(boolean failover) {
     site.mayFailWithin(300);
     change(
         new MirrorAdminRequest.SwitchMirror(MIRROR, List.of(), failover, false, List.of()),
