@@ -31,6 +31,7 @@ export default async function ({page, broker, check, until, capture}) {
   await capture('health');
 
   await page.locator('#to-clients').click();
+  await page.getByRole('link', {name: 'Reported metrics'}).click();
   await shows('the view explains how to collect client metrics', page.getByText('No client metrics yet.'));
   await page.getByRole('button', {name: 'Collect client metrics'}).click();
   await page.locator('dialog button.main').click();

@@ -11,7 +11,7 @@ import * as brokers from './views/brokers.js';
 import * as map from './views/map.js';
 import * as topics from './views/topics.js';
 import * as groups from './views/groups.js';
-import * as clients from './views/clients.js';
+import * as clients from './views/client-list.js';
 import * as charts from './views/charts.js';
 import * as moves from './views/moves.js';
 import * as events from './views/events.js';
@@ -39,7 +39,7 @@ const VIEWS = {
   mirrors,
 };
 /** The views that require DESCRIBE on the cluster. */
-const OF_CLUSTER = ['overview', 'brokers', 'clients', 'charts', 'moves', 'events', 'health'];
+const OF_CLUSTER = ['overview', 'brokers', 'charts', 'moves', 'events', 'health'];
 const PULSE_MS = 500;
 const HIDDEN_MS = 5000;
 const EVENTS_KEPT = 500;

@@ -1,4 +1,4 @@
-// The clients view: the metrics that clients push (KIP-714) if a subscription requests them.
+// A tab of the clients view: the metrics that clients push (KIP-714) if a subscription requests them.
 
 import {h, renew, count} from '../dom.js';
 import {actionDialog, commandLine} from '../dialog.js';
@@ -21,7 +21,7 @@ function told(labels, which) {
     .map(([name, value]) => name + ' ' + value);
 }
 
-export function open(main, {state}) {
+export function open(main, {state, tabs}) {
   const body = h('div', {class: 'stack'}, t('loading'));
   let filter = '';
   let asked = 0;
@@ -41,6 +41,7 @@ export function open(main, {state}) {
         },
       }),
     ),
+    tabs,
     body,
   );
 

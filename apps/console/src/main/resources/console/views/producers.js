@@ -15,6 +15,7 @@ addWords({
     pr_rate: 'Records/s',
     pr_bytes: 'Bytes/s',
     pr_last: 'Last write',
+    pr_rejected: 'Rejected batches',
     pr_console: '(console)',
     pr_none: 'No client has written to this topic since the brokers started.',
     pr_missing: 'These brokers did not report their producers: {brokers}.',
@@ -28,6 +29,7 @@ addWords({
     pr_rate: '초당 레코드',
     pr_bytes: '초당 바이트',
     pr_last: '마지막 쓰기',
+    pr_rejected: '거부된 배치',
     pr_console: '(콘솔)',
     pr_none: '브로커가 시작된 뒤 이 토픽에 쓴 클라이언트가 없습니다.',
     pr_missing: '다음 브로커가 프로듀서를 보고하지 않았습니다: {brokers}.',
@@ -47,6 +49,7 @@ function row(producer) {
     producer.recordsPerSecond.toFixed(1),
     bytes(producer.bytesPerSecond),
     moment(producer.lastWriteMs).slice(0, 19),
+    producer.rejected ? h('span', {class: 'badtext'}, count(producer.rejected) + ' ' + producer.error) : '',
   ];
 }
 
@@ -69,6 +72,7 @@ export function producersOf(body, topic) {
     [t('pr_rate'), 'num'],
     [t('pr_bytes'), 'num'],
     [t('pr_last')],
+    [t('pr_rejected')],
   ];
   let loadedAt = 0;
   const load = inTurn(async () => {

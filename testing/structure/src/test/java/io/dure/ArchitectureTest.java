@@ -112,6 +112,7 @@ class ArchitectureTest {
               "profile",
               "local",
               "cluster",
+              "clients",
               "topic",
               "group",
               "records",

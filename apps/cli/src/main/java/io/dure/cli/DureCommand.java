@@ -3,6 +3,7 @@ package io.dure.cli;
 import io.dure.cli.backup.BackupCommand;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.client.RequiredAccess;
+import io.dure.cli.clients.ClientCommand;
 import io.dure.cli.cluster.BrokerCommand;
 import io.dure.cli.cluster.DoctorCommand;
 import io.dure.cli.cluster.StatusCommand;
@@ -73,6 +74,7 @@ public final class DureCommand {
     add("Operate", "status", StatusCommand.class);
     add("Operate", "doctor", DoctorCommand.class);
     add("Operate", "broker", BrokerCommand.class);
+    add("Operate", "client", ClientCommand.class);
     add("Operate", "config", ConfigCommand.class);
     add("Operate", "perf", PerfCommand.class);
     add("Operate", "upgrade", UpgradeCommand.class);

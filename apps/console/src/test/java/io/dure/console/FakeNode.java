@@ -35,6 +35,7 @@ import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.model.BackupStatus;
 import io.dure.model.BalanceOutlook;
+import io.dure.model.ClientTotals;
 import io.dure.model.MirrorPhase;
 import io.dure.model.MirrorSource;
 import io.dure.model.QueueProblem;
@@ -44,6 +45,7 @@ import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupRequest;
 import io.dure.rpc.BalanceReport;
+import io.dure.rpc.ClientAdminRequest.ListClients;
 import io.dure.rpc.CompactionBacklog;
 import io.dure.rpc.ConsoleRequest;
 import io.dure.rpc.ConsoleRequest.Backlog;
@@ -389,6 +391,22 @@ public final class FakeNode
   }
 
   @Override
+  public Map<String, ClientTotals> totalsByUser() {
+    return Map.of(
+        "billing",
+        new ClientTotals(1, 2, 3, 4, 5),
+        "a\"\n\u001b",
+        ClientTotals.NONE,
+        "",
+        ClientTotals.NONE);
+  }
+
+  @Override
+  public Map<String, Long> connectionsBySoftware() {
+    return Map.of("librdkafka 2.14.1", 2L);
+  }
+
+  @Override
   public List<Throttled> throttled() {
     return List.of(new Throttled("producer_byte_rate", "user billing", 2.5));
   }
@@ -409,6 +427,9 @@ public final class FakeNode
   public <R> Optional<R> request(NodeId node, TypedRequest<R> request) {
     if ((!node.equals(SELF) && !responsiveNodes.contains(node)) || isLost.test(request)) {
       return Optional.empty();
+    }
+    if (request instanceof ListClients) {
+      return Optional.of((R) new ListClients.Response(List.of(), false, List.of(), false, 0));
     }
     if (request instanceof AdminRequest.ListTopicProducers) {
       var producer = new TopicProducer("app", "User:ann", "10.0.0.7", 9, 1.5, 300, wallMs, 0, "");

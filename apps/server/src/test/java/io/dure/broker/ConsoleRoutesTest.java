@@ -135,6 +135,7 @@ class ConsoleRoutesTest {
             .and(ResourcePermission.onCluster(AclOperation.ALTER))
             .offeredBy("GET pulse", "audit"),
         ofCluster("GET clients"),
+        sample("GET clients/list?sort=out&uses=true"),
         ofCluster("GET mirrors"),
         ofCluster("GET mirror?mirror=old"),
         ofCluster("GET topic/producers" + OF_TOPIC),

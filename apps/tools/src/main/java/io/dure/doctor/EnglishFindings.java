@@ -612,6 +612,23 @@ final class EnglishFindings {
           new FindingText(
               "{count:A topic|Topics} of team {team} {count:breaks|break} the rule {rule}: {topics}.",
               "A topic that is older than a rule keeps working. Change the topic, or the rule.");
+      case CLIENT_FAILING ->
+          new FindingText(
+              "Requests of user {user} keep failing with {error}: {count} times, most recently from"
+                  + " client {client} at {address} ({request}).",
+              "Correct the client, or the setting or ACL that rejects it. For details, run: {command}");
+      case LOGINS_FAILING ->
+          new FindingText(
+              "Logins of user {user} keep failing: {count} times, most recently from client {client} at {address}.",
+              "Check that client's password and SASL mechanism. For details, run: {command}");
+      case MANY_CLIENTS_FAILING ->
+          new FindingText(
+              "So many clients have errors that only those with the most were checked.",
+              "For details, run: " + DURE + " client list --sort errors");
+      case CLIENTS_UNKNOWN ->
+          new FindingText(
+              "The clients of {brokers:broker|brokers} {brokers} were not checked.",
+              "A broker reports its clients from release 0.5.0 on. Otherwise, repeat the checkup.");
       case CLIENT_THROTTLED ->
           new FindingText(
               "{client} exceeded its quota: its connections were throttled for a total of"

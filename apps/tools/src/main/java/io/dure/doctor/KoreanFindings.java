@@ -524,6 +524,22 @@ final class KoreanFindings {
           new FindingText(
               "{team} 팀에 {rule} 규칙을 위반하는 토픽이 있습니다: {topics}.",
               "규칙보다 먼저 만들어진 토픽은 계속 동작합니다. 토픽이나 규칙을 변경하세요.");
+      case CLIENT_FAILING ->
+          new FindingText(
+              "사용자 {user}의 요청이 {error} 오류로 계속 실패합니다: {count}회. 마지막 실패는 {address}의 클라이언트 {client}({request})입니다.",
+              "클라이언트를 고치거나, 요청을 거부하는 설정 또는 ACL을 수정하세요. 자세한 내용을 확인하세요: {command}");
+      case LOGINS_FAILING ->
+          new FindingText(
+              "사용자 {user}의 로그인이 계속 실패합니다: {count}회. 마지막 실패는 {address}의 클라이언트 {client}입니다.",
+              "해당 클라이언트의 비밀번호와 SASL 메커니즘을 확인하세요. 자세한 내용을 확인하세요: {command}");
+      case MANY_CLIENTS_FAILING ->
+          new FindingText(
+              "오류가 있는 클라이언트가 너무 많아 오류가 가장 많은 클라이언트만 검사했습니다.",
+              "자세한 내용을 확인하세요: " + DURE + " client list --sort errors");
+      case CLIENTS_UNKNOWN ->
+          new FindingText(
+              "브로커 {brokers}의 클라이언트를 검사하지 못했습니다.",
+              "브로커는 릴리스 0.5.0부터 클라이언트를 보고합니다. 이미 해당 릴리스라면 검사를 다시 실행하세요.");
       case CLIENT_THROTTLED ->
           new FindingText(
               "쿼터를 초과한 클라이언트가 있습니다: {client}. 지난 10분 동안 브로커"

@@ -23,6 +23,7 @@ public final class Procedures {
           GROUPS_UNEXAMINED,
           LAG_UNKNOWN,
           MIRRORS_UNKNOWN,
+          CLIENTS_UNKNOWN,
           BACKUP_UNKNOWN,
           TIERS_UNKNOWN,
           FINDING_UNKNOWN,
@@ -41,6 +42,8 @@ public final class Procedures {
       case TEAM_STORAGE_FULL, TEAM_STORAGE_NEARLY_FULL, TEAM_STORAGE_UNKNOWN ->
           "docs/secure/teams.md#storage";
       case TEAM_RULE_BROKEN -> "docs/secure/teams.md#rules";
+      case CLIENT_FAILING, LOGINS_FAILING, MANY_CLIENTS_FAILING ->
+          "docs/operate/troubleshooting.md#a-client-floods-or-keeps-failing";
       case SLOW_DISK, CLIENT_THROTTLED -> "docs/operate/troubleshooting.md#writes-are-slow";
       case DISK_LOW, DISK_FULL, DISK_CANNOT_SHED, DISK_FILLING, COMPACTION_LACKS_SPACE ->
           "docs/operate/troubleshooting.md#a-disk-fills";

@@ -20,6 +20,8 @@ final class ReadOnlyViews {
 topic describe linked
 topic list --long
 topic producers linked
+topic consumers linked
+client list
 topic deleted
 topic truncate linked --to {time} --dry-run
 status
@@ -61,7 +63,7 @@ api/record?topic=linked&partition=0&offset={offset}
 api/groups api/group?group=app api/group?group=jobs api/group/pending?group=jobs
 api/group/reset?group=app&topic=linked&to=time:{ms}
 api/pulse api/map api/consoles api/moves api/numbers api/findings api/audit api/denials
-api/clients api/mirrors api/brokers api/broker/settings?broker=1
+api/clients api/clients/list api/mirrors api/brokers api/broker/settings?broker=1
 api/security api/security/users api/security/quotas metrics health/ready
 """;
 

@@ -31,6 +31,7 @@ final class Examples {
       dure topic list 'test-.*'
       dure topic describe orders
       dure topic producers orders
+      dure topic consumers orders
       dure topic add-partitions orders --to 12
       # Change the replication factor
       dure topic reassign orders -r 3
@@ -88,6 +89,10 @@ final class Examples {
       dure doctor -b broker-1:9092
       # Also write and read a record
       dure doctor --probe healthcheck
+      # The clients that read the most
+      dure client list --sort out
+      dure client describe --user billing
+      dure client disconnect --user billing --address 10.0.4.2
       # The highest rate, which slows down other clients
       dure perf --keys 1000000 --partitions 100
       # The latency at a given rate

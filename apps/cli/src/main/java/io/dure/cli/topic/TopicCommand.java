@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
       TopicListCommand.class,
       TopicDescribeCommand.class,
       TopicProducersCommand.class,
+      TopicConsumersCommand.class,
       AddPartitionsCommand.class,
       ReassignCommand.class,
       TruncateCommand.class,

@@ -64,12 +64,16 @@ final class TopicProducersCommand implements Callable<Integer> {
 
   private List<Integer> brokers() throws ExecutionException, InterruptedException {
     try (Admin admin = cluster.connection().admin()) {
-      Set<String> topics =
-          admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
-      if (!topics.contains(topic)) {
-        throw new CommandException(MissingName.among("topic", topic, topics).description());
-      }
+      requireTopic(admin, topic);
       return admin.describeCluster().nodes().get().stream().map(Node::id).sorted().toList();
+    }
+  }
+
+  static void requireTopic(Admin admin, String topic)
+      throws ExecutionException, InterruptedException {
+    Set<String> topics = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
+    if (!topics.contains(topic)) {
+      throw new CommandException(MissingName.among("topic", topic, topics).description());
     }
   }
 
@@ -85,10 +89,21 @@ final class TopicProducersCommand implements Callable<Integer> {
                   "truncated", truncated),
               "No client has written to " + topic + " since the brokers started.");
     } else {
+      var headings =
+          List.of(
+              "CLIENT ID",
+              "USER",
+              "ADDRESS",
+              "RECORDS",
+              "RECORDS/S",
+              "BYTES/S",
+              "LAST WRITE",
+              "REJECTED BATCHES");
+      int columns =
+          headings.size() - (producers.stream().anyMatch(it -> it.rejected() > 0) ? 0 : 1);
       TerminalOutput.standard()
           .table(
-              List.of(
-                  "CLIENT ID", "USER", "ADDRESS", "RECORDS", "RECORDS/S", "BYTES/S", "LAST WRITE"),
+              headings.subList(0, columns),
               producers.stream().map(TopicProducersCommand::cells).toList());
     }
     for (int broker : missing) {
@@ -107,7 +122,9 @@ final class TopicProducersCommand implements Callable<Integer> {
         "records", producer.records(),
         "recordsPerSecond", producer.recordsPerSecond(),
         "bytesPerSecond", producer.bytesPerSecond(),
-        "lastWrite", Instant.ofEpochMilli(producer.lastWriteMs()).toString());
+        "lastWrite", Instant.ofEpochMilli(producer.lastWriteMs()).toString(),
+        "rejected", producer.rejected(),
+        "error", producer.error());
   }
 
   private static List<Cell> cells(TopicProducer producer) {
@@ -119,6 +136,7 @@ final class TopicProducersCommand implements Callable<Integer> {
         Cell.of(producer.records()),
         Cell.of(String.format(Locale.ROOT, "%.1f", producer.recordsPerSecond())),
         Cell.of(Bytes.text(producer.bytesPerSecond())),
-        Cell.of(Instant.ofEpochMilli(producer.lastWriteMs()).truncatedTo(ChronoUnit.SECONDS)));
+        Cell.of(Instant.ofEpochMilli(producer.lastWriteMs()).truncatedTo(ChronoUnit.SECONDS)),
+        Cell.of(producer.rejected() == 0 ? "-" : producer.rejected() + " " + producer.error()));
   }
 }

@@ -73,6 +73,7 @@ final class Routes {
     get("audit", new AuditApi(reader)::list);
     get("denials", DESCRIBE, new DenialApi(node, permissions)::list);
     get("clients", DESCRIBE, new ClientApi(node)::list);
+    get("clients/list", new ClientListApi(reader)::list);
     get("mirrors", DESCRIBE, _ -> mirrors.list());
     get("mirror", DESCRIBE, mirrors::one);
 

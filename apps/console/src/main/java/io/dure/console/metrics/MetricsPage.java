@@ -69,6 +69,7 @@ public final class MetricsPage implements Page {
         "dure_throttled_seconds",
         "Time that a client was throttled by a quota, summed across its connections",
         nodeView.throttled());
+    ClientMetrics.add(page, nodeView);
     page.gauge(
         "dure_ready",
         "1 if this broker is serving clients, otherwise 0",

@@ -11,6 +11,7 @@ import io.dure.rpc.AdminRequest.DescribeBalance;
 import io.dure.rpc.AdminRequest.ListDeletedTopics;
 import io.dure.rpc.AdminRequest.ReadAuditLog;
 import io.dure.rpc.BalanceReport;
+import io.dure.rpc.ClientAdminRequest.ListClients;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.wire.WireError;
 import java.util.Collection;
@@ -180,6 +181,10 @@ public final class ClusterReader {
   }
 
   public ReadAuditLog.Response auditLog(ReadAuditLog query) {
+    return client.send(query, ClusterClient.RESPONSE_TIMEOUT_MS);
+  }
+
+  public ListClients.Response clients(ListClients query) {
     return client.send(query, ClusterClient.RESPONSE_TIMEOUT_MS);
   }
 

@@ -9,6 +9,7 @@ import io.dure.doctor.BacklogCheck;
 import io.dure.doctor.BackupCheck;
 import io.dure.doctor.BalanceCheck;
 import io.dure.doctor.Checkup;
+import io.dure.doctor.ClientCheck;
 import io.dure.doctor.Finding;
 import io.dure.doctor.Finding.Code;
 import io.dure.doctor.Finding.Severity;
@@ -73,6 +74,12 @@ final class Diagnosis {
     findings.addAll(backup());
     findings.addAll(tiers());
     node.teams().forEach(it -> findings.addAll(TeamCheck.of(it, visibility.topics())));
+    findings.addAll(
+        ClientCheck.of(
+            survey.failingClients(),
+            nodesThat(it -> survey.nodes().containsKey(it.node())),
+            visibility.topics(),
+            node.wallMs()));
     if (survey.hasController()) {
       findings.addAll(
           BalanceCheck.of(survey.balance().map(BalanceReport::outlook), visibility.topics()));

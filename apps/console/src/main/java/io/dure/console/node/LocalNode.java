@@ -3,6 +3,7 @@ package io.dure.console.node;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.memory.MemoryUse;
+import io.dure.model.ClientTotals;
 import io.dure.model.Traffic;
 import io.dure.rpc.Denial;
 import io.dure.rpc.RegistryStatus;
@@ -87,6 +88,12 @@ public interface LocalNode extends NodeView {
 
   /** Returns this broker's recent authorization denials, newest first. */
   List<Denial> denials();
+
+  /** Returns the totals of a bounded set of user names. The empty name stands for all others. */
+  Map<String, ClientTotals> totalsByUser();
+
+  /** Like {@link #totalsByUser}, for the open connections by software. */
+  Map<String, Long> connectionsBySoftware();
 
   /** Returns the clients that were throttled on this broker, and for how long. */
   List<Throttled> throttled();

@@ -10,6 +10,10 @@ import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.BackupAdminRequest.DescribeBackup;
 import io.dure.rpc.BackupAdminRequest.DescribeTiers;
 import io.dure.rpc.BalanceReport;
+import io.dure.rpc.ClientAdminRequest.ListClients;
+import io.dure.rpc.ClientAdminRequest.Order;
+import io.dure.rpc.ClientAdminRequest.Scope;
+import io.dure.rpc.ClientAdminRequest.Selection;
 import io.dure.rpc.MirrorReport;
 import io.dure.rpc.NodeStatus;
 import java.util.List;
@@ -39,6 +43,7 @@ record Survey(
     Optional<BackupStatus> backup,
     Optional<DescribeTiers.Response> tiers,
     Optional<List<MirrorReport>> mirrors,
+    Optional<ListClients.Response> failingClients,
     Optional<BalanceReport> balance) {
   private static final Logger log = LoggerFactory.getLogger(Survey.class);
 
@@ -75,6 +80,9 @@ record Survey(
         start(
             threads,
             () -> controller.flatMap(_ -> node.request(node.self(), new DescribeBalance())));
+    var failing =
+        new ListClients(Selection.ALL, Scope.FAILING, Optional.empty(), false, Order.ERRORS);
+    var clients = start(threads, () -> node.request(node.self(), failing));
     var tiers = start(threads, () -> tiers(node, image));
     var mirrors = start(threads, () -> MirrorLookup.reports(node, Optional.empty()));
     Map<NodeId, NodeReport> nodes = new TreeMap<>();
@@ -87,6 +95,7 @@ record Survey(
         backup.join(),
         tiers.join(),
         mirrors.join(),
+        clients.join(),
         balance.join());
   }
 

@@ -42,8 +42,8 @@ class MetricsReferenceTest {
 
       `./dev docs` generates this page from `/metrics`. [Monitoring](../operate/monitoring.md) says which metrics to watch.
 
-      The number of time series does not depend on the number of partitions. A broker reports up to 200 topics, groups, share groups and
-      throttled clients, whose names are visible to every user that may read `/metrics`. Histograms have 15 buckets. Unknown values are
+      The number of time series does not depend on the number of partitions. A broker reports up to 200 topics, groups, share groups, users,
+      kinds of software and throttled clients, whose names are visible to every user that may read `/metrics`. Histograms have 15 buckets. Unknown values are
       omitted. If an event loop is blocked, the response takes 2 s and omits its values.
       """;
 
@@ -60,8 +60,8 @@ class MetricsReferenceTest {
               "Aggregate the offline partitions with the maximum, and the other partitions with the sum."),
           new Section(
               "Clients",
-              "request|commit|records|append|fetched|connections|received|sent|throttled",
-              "Each broker reports its own clients."),
+              "request|commit|records|append|fetched|connections|received|sent|throttled|user|software",
+              "Each broker reports its own clients. The label `(other)` stands for unknown users, and for users and software beyond the limit."),
           new Section(
               "Disks",
               "disk|flush|logs|direct|replicas|repair|scrub|compaction",

@@ -21,6 +21,7 @@ import io.dure.model.LagProblem;
 import io.dure.model.MirrorPhase;
 import io.dure.model.QueueProblem;
 import io.dure.rpc.BackupAdminRequest.DescribeTiers;
+import io.dure.rpc.ClientAdminRequest.ListClients;
 import io.dure.rpc.CompactionBacklog;
 import io.dure.rpc.CorruptRange;
 import io.dure.rpc.MirrorAdminRequest.DescribeMirrors;
@@ -236,13 +237,19 @@ class DoctorTest {
     node.apply(
         new MetadataRecord.TopicConfigured(
             FakeNode.topicId("orders"), "remote.storage.enable", Optional.of("true")));
-    node.isLost = it -> it instanceof DescribeMirrors || it instanceof DescribeTiers;
+    node.isLost =
+        it ->
+            it instanceof DescribeMirrors
+                || it instanceof DescribeTiers
+                || it instanceof ListClients;
     lag =
         () -> {
           throw new ClusterClient.Rejected("this broker is still starting");
         };
 
-    assertThat(codes()).containsExactly(Code.MIRRORS_UNKNOWN, Code.TIERS_UNKNOWN, Code.LAG_UNKNOWN);
+    assertThat(codes())
+        .containsExactlyInAnyOrder(
+            Code.MIRRORS_UNKNOWN, Code.TIERS_UNKNOWN, Code.LAG_UNKNOWN, Code.CLIENTS_UNKNOWN);
   }
 
   @Test

@@ -18,6 +18,7 @@ import io.dure.metadata.Access;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
+import io.dure.model.ClientTotals;
 import io.dure.model.Traffic;
 import io.dure.net.RequestMetrics;
 import io.dure.net.SocketLoop;
@@ -289,6 +290,16 @@ public final class InProcessNodeView implements LocalNode {
         peerBytes(),
         node.get().map(here -> here.withdrawal().count()).orElse(0L),
         droppedLogLines.getAsLong());
+  }
+
+  @Override
+  public Map<String, ClientTotals> totalsByUser() {
+    return clients().map(ClientQueries::totalsByUser).orElse(Map.of());
+  }
+
+  @Override
+  public Map<String, Long> connectionsBySoftware() {
+    return clients().map(ClientQueries::connectionsBySoftware).orElse(Map.of());
   }
 
   private Optional<ClientQueries> clients() {

@@ -134,7 +134,9 @@ public record ClientRequests(
         loop,
         (parts, missing) -> {
           List<ClientStatus> all =
-              ClientStatus.merge(parts.stream().flatMap(it -> it.clients().stream()));
+              ClientStatus.merge(parts.stream().flatMap(it -> it.clients().stream())).stream()
+                  .filter(it -> query.readersOf().map(topic -> hasRead(it, topic)).orElse(true))
+                  .toList();
           done.accept(
               new ListClients.Response(
                   all.stream()
@@ -151,6 +153,11 @@ public record ClientRequests(
                       .max()
                       .orElse(cluster.wallMs())));
         });
+  }
+
+  private static boolean hasRead(ClientStatus client, String topic) {
+    return client.uses().stream()
+        .anyMatch(it -> it.kind() == Use.Kind.READ && it.name().equals(topic));
   }
 
   private static ClientStatus describable(ClientStatus client, Access access) {

@@ -13,6 +13,7 @@ import io.dure.rpc.ClientStatus.Use;
 import io.dure.rpc.TopicProducer;
 import io.dure.wire.ClientActivity;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,14 +43,19 @@ public record ClientQueries(ClientTable table, LongSupplier wallMs) {
         it ->
             isVisible.test(it.id.principal())
                 && is(query.selection().principal(), it.id.principal());
-    record Found(ClientRow row, ClientStatus status) {}
+    // A reader's groups may have their coordinator on a broker from which it does not read.
+    Predicate<ClientRow> isReader =
+        it -> query.readersOf().isEmpty() || topic.filter(it.reads::containsKey).isPresent();
+    record Found(ClientRow row, boolean isReader, ClientStatus status) {}
     List<Found> found =
         table.read(all -> all.filter(isSelected).flatMap(UserRows::rows).toList()).stream()
             .filter(it -> matches(query.selection(), it.key) && isIn(query.scope(), it, now))
-            .filter(it ->
-                query.readersOf().isEmpty() || topic.filter(it.reads::containsKey).isPresent())
-            .map(it -> new Found(it, it.report(now)))
-            .sorted((a, b) -> query.order().comparator().compare(a.status(), b.status()))
+            .filter(it -> isReader.test(it) || !it.groups.isEmpty())
+            .map(it -> new Found(it, isReader.test(it), it.report(now)))
+            .sorted(
+                Comparator.comparing(Found::isReader)
+                    .reversed()
+                    .thenComparing(Found::status, query.order().comparator()))
             .toList();
     List<ClientStatus> listed = new ArrayList<>();
     long useBytes = 0;
@@ -57,7 +63,10 @@ public record ClientQueries(ClientTable table, LongSupplier wallMs) {
       if (listed.size() == ListClients.MAX_CLIENTS || useBytes > MAX_USE_BYTES) {
         break;
       }
-      List<Use> uses = query.withUses() ? uses(each.row(), topic, image, now) : List.of();
+      List<Use> uses =
+          query.withUses() || query.readersOf().isPresent()
+              ? uses(each.row(), topic, image, now)
+              : List.of();
       useBytes += uses.stream().mapToLong(it -> 100L + it.name().length()).sum();
       listed.add(each.status().with(each.status().failures(), uses));
     }

@@ -105,7 +105,7 @@ class LiveHeapIT {
     for (int i = 0; i < QUEUES; i++) {
       holders.add(new Holder("q" + i, topic));
     }
-    long liveBefore = liveBytes();
+    long liveBefore = Jcmd.liveBytes(broker.pid());
     long accountedBefore = metric("used_bytes", "");
 
     for (int round = 0; round < 3; round++) {
@@ -114,7 +114,7 @@ class LiveHeapIT {
       }
     }
 
-    long live = liveBytes() - liveBefore;
+    long live = Jcmd.liveBytes(broker.pid()) - liveBefore;
     long accounted = metric("used_bytes", "") - accountedBefore;
     System.out.printf("live heap +%d KiB, accounted +%d KiB%n", live >> 10, accounted >> 10);
     assertThat(live).isBetween(accounted / 2, accounted * 5 / 4);
@@ -159,7 +159,7 @@ class LiveHeapIT {
     String queues = Budget.QUEUES.label();
     assertThat(metric("evictions_total", queues)).isPositive();
     assertThat(metric("used_bytes", queues)).isLessThanOrEqualTo(metric("limit_bytes", queues));
-    assertThat(liveBytes()).isLessThan(64L << 20);
+    assertThat(Jcmd.liveBytes(broker.pid())).isLessThan(64L << 20);
   }
 
   /** A member that acquires all the records that it can get, and acknowledges none. */
@@ -219,17 +219,5 @@ class LiveHeapIT {
           .mapToLong(line -> (long) Double.parseDouble(line.substring(line.indexOf("} ") + 2)))
           .sum();
     }
-  }
-
-  /** Returns the size of all objects after a full collection, except the collector's fillers. */
-  private long liveBytes() throws IOException {
-    long bytes =
-        Jcmd.run(broker.pid(), "GC.class_histogram")
-            .lines()
-            .filter(it -> it.matches(" *\\d+: +\\d+ .*") && !it.contains("internal.vm.Filler"))
-            .mapToLong(it -> Long.parseLong(it.trim().split(" +", -1)[2]))
-            .sum();
-    assertThat(bytes).as("the live heap according to jcmd").isPositive();
-    return bytes;
   }
 }

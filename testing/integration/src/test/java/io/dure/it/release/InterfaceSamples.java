@@ -48,7 +48,11 @@ final class InterfaceSamples {
           "consume orders --to-end",
           "perf --duration 1s --max-bytes 10KiB -p 1",
           "group reset app --topic orders --to 1 --create",
-          "topic producers orders");
+          "topic producers orders",
+          "topic consumers orders",
+          "client list",
+          "client describe --user ANONYMOUS",
+          "client disconnect --client-id absent");
       groups(dure, cluster, client);
       queues(dure, cluster);
       dure.sample(
