@@ -1,7 +1,6 @@
 package io.dure.net;
 
 import io.dure.net.listener.IncomingHandshake;
-import io.dure.net.login.OutgoingLogin;
 import io.dure.net.login.Session;
 import io.dure.net.tls.TrustWatch;
 import io.dure.wire.PeerHello;
@@ -304,7 +303,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
           frames.hold(frame);
       case RequestFrame.Decoded decoded -> {
         admission.countAsRequest(frame);
-        requests.start(decoded, frame, sink.get(), login.isEmpty() || !login.get().isFirst());
+        requests.start(decoded, frame, sink.get(), isIdentified());
       }
       case RequestFrame.Admin admin -> {
         admission.countAsRequest(frame);
@@ -326,6 +325,10 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
                 .formatted(tooLarge.api().name, frame.limit()));
       }
     }
+  }
+
+  private boolean isIdentified() {
+    return login.isEmpty() || !login.get().isFirst();
   }
 
   private void onHello(int correlationId, PeerHello hello) {
@@ -447,6 +450,9 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
           inbound.nowMs(); // the client is not idle; the broker is not reading its socket
     }
     long idleMs = idleMs();
+    if (idleMs > ConnectionClient.SILENT_MS && isIdentified()) {
+      inbound.sink().ifPresent(client::linkIfAuthenticated);
+    }
     if (admission.isExcess() && idleMs > NetSettings.RESERVED_IDLE_MS) {
       close("");
     } else if (!frames.checkWait() || !decodedClaim.checkProgress()) {
@@ -521,9 +527,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
     public void onAuthenticated(Session session, String clientId) {
       client.setPrincipal(session.principal());
       admission.liftPreAuthLimits();
-      if (!OutgoingLogin.isBroker(clientId)) {
-        inbound.sink().ifPresent(sink -> client.link(sink, clientId));
-      }
+      client.setClientId(clientId);
     }
 
     @Override

@@ -11,6 +11,12 @@ import java.net.InetSocketAddress;
  * Confined to the connection's event loop.
  */
 final class ConnectionClient {
+  /**
+   * The time after which a connection that has only logged in gets a row. The Java client tells its
+   * software in the first request after its login, and a broker sends its hello then.
+   */
+  static final long SILENT_MS = 1_000;
+
   private final InetSocketAddress remote;
   private final Runnable disconnect;
   private String principal = Request.ANONYMOUS;
@@ -21,7 +27,7 @@ final class ConnectionClient {
   private String clientId = "";
   private ClientActivity activity = ClientActivity.NONE;
 
-  /** Whether {@link #activity} belongs to the current principal and software. */
+  /** Whether {@link #activity} belongs to the current values. */
   private boolean isLinked;
 
   private boolean isClosed;
@@ -53,17 +59,28 @@ final class ConnectionClient {
     software = reported;
   }
 
+  void setClientId(String sentId) {
+    String id = ClientActivity.shorten(sentId);
+    isLinked &= id.equals(clientId);
+    clientId = id;
+  }
+
+  void linkIfAuthenticated(RequestSink sink) {
+    if (!principal.equals(Request.ANONYMOUS)) {
+      link(sink, clientId);
+    }
+  }
+
   ClientActivity activity() {
     return activity;
   }
 
   /** Selects the row for a request. Each request has its own client ID, which rarely changes. */
   void link(RequestSink sink, String sentId) {
-    String id = ClientActivity.shorten(sentId);
-    if (!isClosed && (!isLinked || !id.equals(clientId))) {
+    setClientId(sentId);
+    if (!isClosed && !isLinked) {
       activity.close();
-      activity = sink.onConnected(source(principal, id), disconnect);
-      clientId = id;
+      activity = sink.onConnected(source(principal, clientId), disconnect);
       isLinked = true;
     }
   }

@@ -45,7 +45,7 @@ public final class OutgoingLogin {
     this.request = login.begin();
   }
 
-  public static boolean isBroker(String clientId) {
+  static boolean isBroker(String clientId) {
     return clientId.equals(CLIENT_ID);
   }
 

@@ -11,6 +11,7 @@ import io.dure.it.fixture.DureProcess.Result;
 import io.dure.it.fixture.RawConnection;
 import io.dure.it.fixture.SecureFork;
 import io.dure.it.fixture.ShareQueue;
+import io.dure.test.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,7 +71,8 @@ class ClientCommandIT {
               "agent +agent-7 +apache-kafka-java \\S+ +127.0.0.1 +0 .* MESSAGE_TOO_LARGE")
           .containsPattern("etl +stale-9 .* SASL_AUTHENTICATION_FAILED")
           .contains(PRINTED_ID)
-          .doesNotContain("\u001b", "my-s3cret", "ANONYMOUS");
+          .doesNotContain("\u001b", "my-s3cret", "ANONYMOUS")
+          .doesNotContainPattern("agent-7 +unknown");
       assertThat(out(cluster, "admin", "topic", "producers", "orders"))
           .containsPattern("agent-7 +agent +\\S+ +2 .* 20 MESSAGE_TOO_LARGE");
       assertThat(out(cluster, "admin", "topic", "consumers", "orders").lines())
@@ -83,7 +85,7 @@ class ClientCommandIT {
           .containsPattern("MESSAGE_TOO_LARGE +20 +Produce +orders");
 
       Result own = assertSuccess(cluster.dure("agent", "", "client", "list", "-o", "json"));
-      assertThat(own.out()).contains("agent-7").doesNotContain("etl", "admin");
+      assertThat(own.out()).contains("agent-7").doesNotContain("User:etl", "User:admin");
       assertThat(own.errors()).contains("other users' clients are not shown");
       assertThat(cluster.dure("agent", "", "client", "disconnect", "--user", "etl").errors())
           .contains("alter cluster");
@@ -161,10 +163,40 @@ class ClientCommandIT {
     }
   }
 
+  @Test
+  void connectionThatOnlyLogsInCanBeDisconnected() throws Exception {
+    String users =
+        "org.apache.kafka.common.security.plain.PlainLoginModule required user_ann=\"secret\";";
+    int open = FreePorts.next();
+    int sasl = FreePorts.next();
+    var arguments =
+        List.of(
+            "-c",
+            "listeners=PLAINTEXT://127.0.0.1:%d,SASL_PLAINTEXT://127.0.0.1:%d"
+                .formatted(open, sasl),
+            "-c",
+            "sasl.enabled.mechanisms=PLAIN",
+            "-c",
+            "listener.name.sasl_plaintext.plain.sasl.jaas.config=" + users);
+    var broker = BrokerFork.start("broker", open, directory, arguments);
+    try {
+      broker.awaitReady();
+      try (var silent = RawConnection.login(sasl, "ann", "secret")) {
+        ShareQueue.until(
+            "the connection is closed",
+            () ->
+                DureProcess.run("127.0.0.1:" + open, "", "client", "disconnect", "--user", "ann")
+                    .out()
+                    .contains("closed 1 "));
+        assertThat(silent.isClosedByBroker()).isTrue();
+      }
+    } finally {
+      broker.kill();
+    }
+  }
+
   private static String out(SecureFork cluster, String user, String... args) throws Exception {
-    String out = assertSuccess(cluster.dure(user, "", args)).out();
-    System.out.println(out);
-    return out;
+    return assertSuccess(cluster.dure(user, "", args)).out();
   }
 
   private static Map<String, Object> settings(SecureFork cluster, String user, String clientId)
