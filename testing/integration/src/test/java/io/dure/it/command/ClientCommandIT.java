@@ -88,7 +88,7 @@ class ClientCommandIT {
       assertThat(own.out()).contains("agent-7").doesNotContain("User:etl", "User:admin");
       assertThat(own.errors()).contains("other users' clients are not shown");
       assertThat(cluster.dure("agent", "", "client", "disconnect", "--user", "etl").errors())
-          .contains("alter cluster");
+          .contains("ALTER permission is required");
       assertThat(out(cluster, "admin", "client", "disconnect", "--user", "admin"))
           .contains("closed 0 connections");
     }
