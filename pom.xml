@@ -60,6 +60,7 @@
     <picocli.version>4.7.7</picocli.version>
     <cel.version>0.15.0</cel.version>
     <commons-io.version>2.22.0</commons-io.version>
+    <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <re2j.version>1.8</re2j.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <avro.version>1.12.2</avro.version>

@@ -120,6 +120,7 @@ class ArchitectureTest {
               "mirror",
               "security",
               "config",
+              "files",
               "container",
               "demo"),
           "runtime.partition",

@@ -70,6 +70,7 @@ final class Compare implements Callable<Integer> {
               + " flood, which saturates the disks;"
               + " streams, which moves the tasks of a streams group;"
               + " first-writes, which creates 10,000 partitions and writes to each;"
+              + " plan, which times dure plan for 2,000 topics;"
               + " loops, which compares Dure's event loops;"
               + " and rest, which measures idle partitions and takes ten minutes.")
   List<String> what = List.of();

@@ -166,8 +166,18 @@ record Rows(
             "rest",
             "10000 partitions at rest",
             each -> new ManyPartitions(each.cluster()).measureIdle(10_000)));
+    Function<Subject, ManyTopicsPlan> plan =
+        it -> new ManyTopicsPlan(it.cluster(), brief ? 100 : 2_000);
+    rows.add(
+        new Row(
+            "plan",
+            "dure plan for many topics",
+            each -> plan.apply(each).create(),
+            each -> plan.apply(each).measure(),
+            _ -> {},
+            each -> plan.apply(each).delete()));
     busy(rows);
-    // Prepared requests are sent without TLS.
+    // Prepared requests and commands are sent without TLS.
     rows.removeIf(row ->
         tls
             && List.of(
@@ -178,7 +188,8 @@ record Rows(
                     "first-writes",
                     "busy-restart",
                     "wide-backlog",
-                    "flood")
+                    "flood",
+                    "plan")
                 .contains(row.what()));
     return rows;
   }

@@ -14,6 +14,7 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -28,8 +29,8 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
- * The client for Dure's admin API. Each call opens a new connection to any broker and throws the
- * same exceptions as Kafka's Admin client. Thread-safe.
+ * The client for Dure's admin API. By default, each call opens a new connection to any broker and
+ * throws the same exceptions as Kafka's Admin client. Thread-safe.
  */
 public final class DureAdmin {
   private static final int METADATA_TIMEOUT_MS = 3_000;
@@ -43,6 +44,9 @@ public final class DureAdmin {
    * The addresses in the order in which they are tried, starting with the most recent responder.
    */
   private volatile List<String> addresses;
+
+  private final Map<String, KafkaExchange> idle = new ConcurrentHashMap<>();
+  private volatile boolean keepsConnection;
 
   /**
    * @param client the Kafka client settings for the same cluster
@@ -116,10 +120,45 @@ public final class DureAdmin {
     return send(address, request, timeoutMs);
   }
 
+  /** Makes later calls share a connection until the process ends, for a command with many calls. */
+  public void keepConnection() {
+    keepsConnection = true;
+  }
+
   private <R> R send(String address, AdminRequest<R> request, int waitMs) throws IOException {
+    KafkaExchange exchange =
+        idle.remove(address) instanceof KafkaExchange kept ? kept : open(address);
+    boolean isKept = false;
+    try {
+      exchange.socket().setSoTimeout(Math.max(1, waitMs));
+      ByteBuffer frame =
+          exchange.send(AdminFrame.request(exchange.clientId(), RequestCodec.encode(request)));
+      isKept = keepsConnection && idle.putIfAbsent(address, exchange) == null;
+      ByteBuffer body = Schema.of(AdminFrame.Response.class).decode(frame).orThrow();
+      return RequestCodec.decodeResponse(request, body);
+    } catch (IOException e) {
+      if (request.isRepeatable()) {
+        throw e;
+      }
+      String unknown =
+          ("No response from %s, so whether the change was made is unknown. Check its effect"
+                  + " before you repeat it.")
+              .formatted(address);
+      throw e instanceof SocketTimeoutException
+          ? new TimeoutException(unknown, e)
+          : new KafkaException(unknown, e);
+    } finally {
+      if (!isKept) {
+        exchange.close();
+      }
+    }
+  }
+
+  private KafkaExchange open(String address) throws IOException {
     InetSocketAddress target = ConnectionProbe.resolve(address);
     String clientId = String.valueOf(client.getOrDefault(CommonClientConfigs.CLIENT_ID_CONFIG, ""));
-    try (KafkaExchange exchange = sockets.open(target, METADATA_TIMEOUT_MS, clientId)) {
+    KafkaExchange exchange = sockets.open(target, METADATA_TIMEOUT_MS, clientId);
+    try {
       // The Metadata request detects a frozen broker early and returns the brokers to fall back on.
       Stream<String> brokers = exchange.metadata().brokers().stream().map(RawMetadata::address);
       addresses =
@@ -132,24 +171,10 @@ public final class DureAdmin {
             "This command requires Dure 0.4.0 or later. The broker at %s runs Apache Kafka or an earlier release."
                 .formatted(address));
       }
-      exchange.socket().setSoTimeout(Math.max(1, waitMs));
-      try {
-        ByteBuffer frame =
-            exchange.send(AdminFrame.request(clientId, RequestCodec.encode(request)));
-        ByteBuffer body = Schema.of(AdminFrame.Response.class).decode(frame).orThrow();
-        return RequestCodec.decodeResponse(request, body);
-      } catch (IOException e) {
-        if (request.isRepeatable()) {
-          throw e;
-        }
-        String unknown =
-            ("No response from %s, so whether the change was made is unknown. Check its effect"
-                    + " before you repeat it.")
-                .formatted(address);
-        throw e instanceof SocketTimeoutException
-            ? new TimeoutException(unknown, e)
-            : new KafkaException(unknown, e);
-      }
+      return exchange;
+    } catch (IOException | RuntimeException e) {
+      exchange.close();
+      throw e;
     }
   }
 

@@ -245,7 +245,9 @@ public final class ConfigCommand {
           alter(admin, target.kind(), names, changes, true);
         }
         Map<String, RecordLoss> losses =
-            new RetentionPreview(target, example.views(), changes).estimate(admin, names, cluster);
+            new RetentionPreview(target, example.views(), _ -> changes)
+                .estimate(admin, names, cluster)
+                .losses();
         if (!losses.isEmpty() && !topics.isRegex) {
           alter(admin, target.kind(), names, changes, true); // a rejected change loses nothing
         }

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /** A quota type, with its Kafka key and the command line format of its values. */
-enum QuotaKind {
+public enum QuotaKind {
   PRODUCE("producer_byte_rate", "produce %s per second"),
   CONSUME("consumer_byte_rate", "consume %s per second"),
   PARTITIONS("controller_mutation_rate", "create or delete %s partitions per second"),
@@ -22,7 +22,7 @@ enum QuotaKind {
     this.sentence = sentence;
   }
 
-  String key() {
+  public String key() {
     return key;
   }
 
@@ -31,7 +31,7 @@ enum QuotaKind {
   }
 
   /** Parses a value such as {@code 10MB} or {@code 2.5}. */
-  double parse(String text) {
+  public double parse(String text) {
     if (isSize()) {
       try {
         return (double) Units.parseBytes(text.replaceFirst("/s$", ""));

@@ -8,7 +8,7 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import picocli.CommandLine.Option;
 
 /** The options that select a quota entity, and the entity's display format. */
-final class QuotaTarget {
+public final class QuotaTarget {
   /** Selects the default entity, which applies to clients without a specific quota. */
   private static final String ALL = "*";
 
@@ -49,7 +49,7 @@ final class QuotaTarget {
   }
 
   /** Describes an entity, such as {@code user billing} or {@code default client-id}. */
-  static String describe(ClientQuotaEntity entity) {
+  public static String describe(ClientQuotaEntity entity) {
     var describe = new StringBuilder();
     for (String type :
         new String[] {ClientQuotaEntity.USER, ClientQuotaEntity.CLIENT_ID, ClientQuotaEntity.IP}) {

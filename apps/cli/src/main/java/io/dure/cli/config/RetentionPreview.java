@@ -25,12 +25,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
@@ -38,18 +40,39 @@ import org.apache.kafka.common.config.ConfigResource;
  *
  * @param target any of the changed resources
  * @param own the current settings of that resource
+ * @param changes the changes that apply to a topic
  */
-record RetentionPreview(ConfigTarget target, List<ConfigView> own, List<AlterConfigOp> changes) {
+public record RetentionPreview(
+    ConfigTarget target, List<ConfigView> own, Function<String, List<AlterConfigOp>> changes) {
   private static final int MAX_TOPICS_SHOWN = 20;
 
-  /** Returns the possible losses by topic. {@code names} are those of the changed resources. */
-  Map<String, RecordLoss> estimate(Admin admin, List<String> names, ClusterOptions cluster)
+  /**
+   * @param losses the possible losses by topic
+   * @param ends the offset after the last affected record of each partition that was examined
+   */
+  public record Estimate(Map<String, RecordLoss> losses, Map<TopicPartition, Long> ends) {}
+
+  /** Estimates different changes of several topics with one set of requests. */
+  public static Estimate ofTopics(
+      Admin admin, Map<String, List<AlterConfigOp>> changes, ClusterOptions cluster)
+      throws ExecutionException, InterruptedException {
+    var target = new ConfigTarget(ConfigTarget.Kind.TOPIC, "");
+    return new RetentionPreview(target, List.of(), it -> changes.getOrDefault(it, List.of()))
+        .estimate(admin, List.copyOf(changes.keySet()), cluster);
+  }
+
+  /** {@code names} are those of the changed resources. */
+  Estimate estimate(Admin admin, List<String> names, ClusterOptions cluster)
       throws ExecutionException, InterruptedException {
     var losses = new TreeMap<String, RecordLoss>();
+    var estimate = new Estimate(losses, new HashMap<>());
     List<String> keys = RetentionChange.KEYS.stream().map(this::keyOfTarget).toList();
     boolean hasRecords = isBroker() || target.kind() == ConfigTarget.Kind.TOPIC;
-    if (!hasRecords || changes.stream().noneMatch(it -> keys.contains(it.configEntry().name()))) {
-      return losses;
+    if (!hasRecords
+        || names.stream()
+            .flatMap(it -> changes.apply(it).stream())
+            .noneMatch(it -> keys.contains(it.configEntry().name()))) {
+      return estimate;
     }
     Collection<String> topics = isBroker() ? Topics.names(admin) : names;
     var configs =
@@ -58,9 +81,10 @@ record RetentionPreview(ConfigTarget target, List<ConfigView> own, List<AlterCon
             new DescribeConfigsOptions().includeSynonyms(true));
     var readable = new HashMap<String, RetentionChange>();
     for (var each : configs.values().entrySet()) {
+      String topic = each.getKey().name();
       OptionalDetails.await(each.getValue())
-          .map(it -> new RetentionChange(policy(it, List.of()), policy(it, changes)))
-          .ifPresent(it -> readable.put(each.getKey().name(), it));
+          .map(it -> new RetentionChange(policy(it, List.of()), policy(it, changes.apply(topic))))
+          .ifPresent(it -> readable.put(topic, it));
     }
     List<String> affected =
         topics.stream()
@@ -77,7 +101,7 @@ record RetentionPreview(ConfigTarget target, List<ConfigView> own, List<AlterCon
     } catch (ExecutionException _) {
       // A user may be allowed to configure a topic but not to describe it.
       affected.forEach(it -> losses.put(it, RecordLoss.UNKNOWN_PARTITION));
-      return losses;
+      return estimate;
     }
     long nowMs = System.currentTimeMillis();
     var stats =
@@ -94,19 +118,21 @@ record RetentionPreview(ConfigTarget target, List<ConfigView> own, List<AlterCon
     for (ClusterView.Partition each : partitions) {
       RetentionChange change = readable.get(each.topic());
       PartitionStats now = stats.getOrDefault(each.topicPartition(), PartitionStats.UNKNOWN);
-      losses.merge(
-          each.topic(),
+      RecordLoss loss =
           change == null
               ? RecordLoss.UNKNOWN_PARTITION
               : change.loss(
                   now.records(),
                   now.recent(),
                   now.bytes(),
-                  Optional.ofNullable(tiers.of(each.topic()).get(each.index()))),
-          RecordLoss::plus);
+                  Optional.ofNullable(tiers.of(each.topic()).get(each.index())));
+      losses.merge(each.topic(), loss, RecordLoss::plus);
+      now.start()
+          .map(start -> start + loss.deleted() + loss.compacted())
+          .ifPresent(end -> estimate.ends().put(each.topicPartition(), end));
     }
     losses.values().removeIf(it -> !it.isPossible());
-    return losses;
+    return estimate;
   }
 
   private boolean isBroker() {
@@ -178,6 +204,10 @@ record RetentionPreview(ConfigTarget target, List<ConfigView> own, List<AlterCon
   }
 
   private static String describe(String topics, RecordLoss loss) {
+    return topics + ": " + String.join("; ", effects(loss));
+  }
+
+  public static List<String> effects(RecordLoss loss) {
     var effects = new ArrayList<String>();
     if (loss.deleted() > 0) {
       effects.add(
@@ -193,6 +223,6 @@ record RetentionPreview(ConfigTarget target, List<ConfigView> own, List<AlterCon
       effects.add(
           "an unknown number of records may be deleted from partitions that could not be examined");
     }
-    return topics + ": " + String.join("; ", effects);
+    return effects;
   }
 }

@@ -115,6 +115,13 @@ final class Examples {
       dure config set topic orders retention.ms=12h retention.bytes=1GiB
       dure config set broker all leader.racks=a,b
       dure config unset topic orders retention.ms
+      dure export > cluster.yaml
+      dure export --team pay > teams/pay.yaml
+      dure plan teams/
+      # Fail if the cluster has been changed manually
+      dure plan teams/ --check --profile prod
+      dure apply teams/ --files clients
+      dure apply teams/ --prune --allow-loss
       dure upgrade status
       dure upgrade finalize --dry-run
       dure upgrade set-level share.version=2

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import picocli.CommandLine.Option;
 
 /** The options of {@code dure queue create} that are stored as group settings. */
-final class QueueSettingOptions {
+public final class QueueSettingOptions {
   static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
   private static final String COPY_RECORD = "errors.deadletterqueue.copy.record.enable";
   private static final String BY_DURATION = "by_duration:";
@@ -102,7 +102,7 @@ final class QueueSettingOptions {
       changes.put(DEAD_LETTER_TOPIC, "");
     } else if (deadLetterTopic.isPresent() || !current.containsKey(DEAD_LETTER_TOPIC)) {
       String topic = deadLetterTopic.orElse((prefix.isEmpty() ? "dlq." : prefix) + group);
-      if (!topic.matches(TOPIC_NAME) || !topic.startsWith(prefix) || topic.startsWith("__")) {
+      if (!isDeadLetterName(topic, prefix)) {
         throw new CommandException(
             ("%s cannot be a dead-letter topic; use --dead-letter-topic with a name of letters,"
                     + " digits, '.', '_' and '-' that %s")
@@ -115,6 +115,10 @@ final class QueueSettingOptions {
       }
     }
     return changes;
+  }
+
+  public static boolean isDeadLetterName(String topic, String prefix) {
+    return topic.matches(TOPIC_NAME) && topic.startsWith(prefix) && !topic.startsWith("__");
   }
 
   /** Reports each duration other than 0 that has no unit, and therefore means milliseconds. */
@@ -130,7 +134,7 @@ final class QueueSettingOptions {
     lock.ifPresent(it -> check.accept("--lock", it));
   }
 
-  private static String offsetReset(String text) {
+  public static String offsetReset(String text) {
     if (text.equals("earliest") || text.equals("latest")) {
       return text;
     }
@@ -143,7 +147,7 @@ final class QueueSettingOptions {
   }
 
   /** Returns the position that a value of {@code share.auto.offset.reset} selects. */
-  static Position position(String offsetReset, long nowMs) {
+  public static Position position(String offsetReset, long nowMs) {
     if (offsetReset.startsWith(BY_DURATION)) {
       long ageMs = Duration.parse(offsetReset.substring(BY_DURATION.length())).toMillis();
       return new Position.Since(Math.max(0, nowMs - ageMs));

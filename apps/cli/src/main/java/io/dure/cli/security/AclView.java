@@ -25,7 +25,7 @@ import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 
 /** A list of ACLs, sorted by user and resource. */
-record AclView(List<Acl> rules) {
+public record AclView(List<Acl> rules) {
   static final AclView EMPTY = new AclView(List.of());
 
   private static final Comparator<Acl> BY_USER =
@@ -35,7 +35,7 @@ record AclView(List<Acl> rules) {
           .thenComparing(Acl::host)
           .thenComparing(Acl::operation);
 
-  static AclView of(Collection<Acl> rules) {
+  public static AclView of(Collection<Acl> rules) {
     return new AclView(rules.stream().sorted(BY_USER).toList());
   }
 
@@ -56,7 +56,8 @@ record AclView(List<Acl> rules) {
    * Returns all ACLs, or empty if the brokers have no authorizer, in which case all operations are
    * allowed.
    */
-  static Optional<AclView> find(Admin admin) throws ExecutionException, InterruptedException {
+  public static Optional<AclView> find(Admin admin)
+      throws ExecutionException, InterruptedException {
     try {
       return Optional.of(all(admin));
     } catch (ExecutionException failure) {
@@ -110,7 +111,7 @@ record AclView(List<Acl> rules) {
     return rules.stream().map(AclFields::of).toList();
   }
 
-  AclSet asSet() {
+  public AclSet asSet() {
     AclSet acls = AclSet.EMPTY;
     for (Acl rule : rules) {
       acls = acls.with(rule);

@@ -23,7 +23,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
  * @param superUsers the principals that have all permissions; empty if unknown
  * @param isOpen whether resources without ACLs are open to all users; empty if unknown
  */
-record AuthorizerSettings(Optional<Set<String>> superUsers, Optional<Boolean> isOpen) {
+public record AuthorizerSettings(Optional<Set<String>> superUsers, Optional<Boolean> isOpen) {
   static final AuthorizerSettings UNKNOWN =
       new AuthorizerSettings(Optional.empty(), Optional.empty());
 
@@ -33,11 +33,12 @@ record AuthorizerSettings(Optional<Set<String>> superUsers, Optional<Boolean> is
   /**
    * Treats unknown settings as unset: there are no super users, and access is denied by default.
    */
-  Authorizer authorizer() {
+  public Authorizer authorizer() {
     return new Authorizer(superUsers.orElse(Set.of()), isOpen.orElse(false));
   }
 
-  static AuthorizerSettings read(Admin admin) throws ExecutionException, InterruptedException {
+  public static AuthorizerSettings read(Admin admin)
+      throws ExecutionException, InterruptedException {
     Optional<Node> any = admin.describeCluster().nodes().get().stream().findFirst();
     if (any.isEmpty()) {
       return UNKNOWN;

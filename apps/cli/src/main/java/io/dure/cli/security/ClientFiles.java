@@ -113,6 +113,11 @@ final class ClientFiles implements AutoCloseable {
     return file.resolveSibling(file.getFileName() + ".new");
   }
 
+  /** Returns whether an earlier command ended between {@link #prepare} and {@link #publish}. */
+  boolean isUnpublished() {
+    return isEnabled && Files.exists(temporary(properties)) && !Files.exists(properties);
+  }
+
   void publish() throws IOException {
     for (Path file : prepared) {
       Files.move(temporary(file), file, StandardCopyOption.ATOMIC_MOVE);

@@ -78,7 +78,7 @@ final class PasswordOptions {
       return TextInput.requireDecoded(
           TextInput.decode(new InputLines(in).next().orElse(new byte[0])));
     } catch (IOException e) {
-      throw new CommandException("cannot read --password-file: " + FailureText.message(e));
+      throw new CommandException("cannot read the password file: " + FailureText.message(e));
     }
   }
 

@@ -16,7 +16,7 @@ import org.apache.kafka.clients.admin.UserScramCredentialsDescription;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
 
 /** Manages the SCRAM credentials that are stored in a cluster. */
-final class ScramUsers {
+public final class ScramUsers {
   /**
    * The iteration count: twice Kafka's minimum and half its maximum. Authentication takes a few
    * milliseconds.
@@ -28,12 +28,12 @@ final class ScramUsers {
 
   private final Admin admin;
 
-  ScramUsers(Admin admin) {
+  public ScramUsers(Admin admin) {
     this.admin = admin;
   }
 
   /** Returns each user with the mechanisms for which the user has credentials. */
-  Map<String, List<String>> all() throws ExecutionException, InterruptedException {
+  public Map<String, List<String>> all() throws ExecutionException, InterruptedException {
     Map<String, List<String>> users = new TreeMap<>();
     admin
         .describeUserScramCredentials()
@@ -66,15 +66,20 @@ final class ScramUsers {
 
   void setPassword(String name, String password) throws ExecutionException, InterruptedException {
     for (ScramMechanism mechanism : MECHANISMS) {
-      var info = new ScramCredentialInfo(mechanism, ITERATIONS);
-      alter(new UserScramCredentialUpsertion(name, info, password));
+      setPassword(name, password, mechanism);
     }
+  }
+
+  void setPassword(String name, String password, ScramMechanism mechanism)
+      throws ExecutionException, InterruptedException {
+    var info = new ScramCredentialInfo(mechanism, ITERATIONS);
+    alter(new UserScramCredentialUpsertion(name, info, password));
   }
 
   /**
    * @param mechanisms the mechanisms for which the user has credentials
    */
-  void delete(String name, List<String> mechanisms)
+  public void delete(String name, List<String> mechanisms)
       throws ExecutionException, InterruptedException {
     for (String mechanism : mechanisms) {
       alter(new UserScramCredentialDeletion(name, ScramMechanism.fromMechanismName(mechanism)));

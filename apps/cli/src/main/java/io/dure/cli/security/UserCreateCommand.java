@@ -142,7 +142,7 @@ final class UserCreateCommand implements Callable<Integer> {
     return TeamAccessCommand.describe(joined, AclSyntax.USER_TYPE + name, teamRole);
   }
 
-  private static void validateName(String name) {
+  static void validateName(String name) {
     if (name.isBlank() || !SaslText.isPortable(name)) {
       throw new CommandException(
           "invalid user name '"

@@ -26,22 +26,22 @@ import org.apache.kafka.common.TopicPartition;
  * The consumer and streams groups that have committed offsets or assigned partitions in each topic.
  * Omits the groups that the user may not describe or whose coordinator does not respond.
  */
-final class TopicGroups {
+public final class TopicGroups {
   /**
    * @param lag the sum over the partitions with known offsets; empty if there are none
    */
-  record Group(String id, Optional<Long> lag) {}
+  public record Group(String id, Optional<Long> lag) {}
 
   /** The lag by topic and group. */
   private final Map<String, SortedMap<String, Optional<Long>>> lags = new HashMap<>();
 
-  List<Group> of(String topic) {
+  public List<Group> of(String topic) {
     return lags.getOrDefault(topic, new TreeMap<>()).entrySet().stream()
         .map(each -> new Group(each.getKey(), each.getValue()))
         .toList();
   }
 
-  static TopicGroups read(
+  public static TopicGroups read(
       Admin admin,
       Collection<GroupListing> listed,
       Map<TopicPartition, PartitionStats> stats,
@@ -76,7 +76,7 @@ final class TopicGroups {
   }
 
   /** Like {@link #read}, but for the share groups that have start offsets. */
-  static TopicGroups readQueues(Admin admin, Collection<GroupListing> listed, int timeoutMs)
+  public static TopicGroups readQueues(Admin admin, Collection<GroupListing> listed, int timeoutMs)
       throws InterruptedException {
     var queues = new TopicGroups();
     List<String> ids =
@@ -109,7 +109,8 @@ final class TopicGroups {
   }
 
   /** Lists the groups of all types, with a warning if some may be missing. */
-  static Collection<GroupListing> list(Admin admin, int timeoutMs) throws InterruptedException {
+  public static Collection<GroupListing> list(Admin admin, int timeoutMs)
+      throws InterruptedException {
     var listed = admin.listGroups(new ListGroupsOptions().timeoutMs(timeoutMs));
     if (OptionalDetails.await(listed.all()).isEmpty()) {
       TerminalOutput.standardError()

@@ -1,0 +1,245 @@
+package io.dure.cli.files;
+
+import static io.dure.text.Json.object;
+
+import io.dure.admin.Grant;
+import io.dure.cli.client.AclSyntax;
+import io.dure.cli.files.Change.Action;
+import io.dure.cli.security.AclBindings;
+import io.dure.cli.security.AclView;
+import io.dure.cli.terminal.CommandException;
+import io.dure.security.Acl;
+import io.dure.security.AclOperation;
+import io.dure.security.PatternType;
+import io.dure.security.PermissionType;
+import io.dure.security.ResourcePattern;
+import io.dure.security.ResourceType;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+
+/** The section {@code acls}, together with the permissions in the section {@code users}. */
+final class AclSection {
+  private static final org.apache.kafka.common.acl.AclOperation ALTER =
+      org.apache.kafka.common.acl.AclOperation.ALTER;
+
+  /** The types whose names a prefix does not cover. */
+  private static final Set<ResourceType> UNOWNED =
+      Set.of(ResourceType.CLUSTER, ResourceType.USER, ResourceType.DELEGATION_TOKEN);
+
+  private final Map<Acl, Location> declared = new HashMap<>();
+
+  /** The ACLs of present and planned roles, which change only together with their members. */
+  final Set<Acl> ofRoles = new HashSet<>();
+
+  /** The ACLs that the plan adds, including those of roles. */
+  final Map<Acl, Change> added = new HashMap<>();
+
+  final Map<Acl, Change> removed = new HashMap<>();
+
+  AclSection(ResourceFiles files, Problems problems) {
+    List<String> keys = new ArrayList<>(List.of("user", "allow", "deny", "from", "pattern"));
+    Stream.of(ResourceType.values()).map(AclSection::key).forEach(keys::add);
+    files.forEachItem(
+        "acls",
+        problems,
+        item -> {
+          item.entries(keys);
+          List<ResourcePattern> resources = new ArrayList<>();
+          for (ResourceType type : ResourceType.values()) {
+            item.items(key(type))
+                .forEach(name -> resources.add(resource(type, name, item.get("pattern"))));
+          }
+          if (resources.isEmpty()
+              || (item.items("allow").isEmpty() && item.items("deny").isEmpty())) {
+            throw item.at()
+                .error(
+                    "an ACL needs allow or deny, and a resource, as in {user: etl, allow: read, topic: orders}");
+          }
+          String principal = AclSyntax.principal(item.required("user").text());
+          String host = item.get("from").map(Yaml::text).orElse(Acl.ANY_HOST);
+          for (PermissionType permission : PermissionType.values()) {
+            for (Yaml word : item.items(AclSyntax.word(permission))) {
+              AclOperation operation = word.parse(it -> constant(AclOperation.values(), it));
+              resources.forEach(
+                  it -> add(new Acl(it, principal, host, operation, permission), item.at()));
+            }
+          }
+        });
+  }
+
+  private static String key(ResourceType type) {
+    return type == ResourceType.USER ? "on-user" : AclSyntax.word(type);
+  }
+
+  private static ResourcePattern resource(ResourceType type, Yaml name, Optional<Yaml> pattern) {
+    if (pattern.isPresent()) {
+      return new ResourcePattern(
+          type, pattern.get().parse(it -> constant(PatternType.values(), it)), name.text());
+    } else if (type == ResourceType.CLUSTER && !name.text().equalsIgnoreCase("true")) {
+      throw name.at().error("write cluster: true");
+    }
+    return Grant.pattern(type, name.text());
+  }
+
+  static <E extends Enum<E>> E constant(E[] constants, String word) {
+    return Stream.of(constants)
+        .filter(it -> AclSyntax.word(it).equalsIgnoreCase(word.replace('_', '-')))
+        .findFirst()
+        .orElseThrow(() ->
+            new CommandException(
+                "expected one of %s, but got %s"
+                    .formatted(
+                        Stream.of(constants).map(AclSyntax::word).collect(Collectors.joining(", ")),
+                        word)));
+  }
+
+  void add(Acl acl, Location at) {
+    declared.putIfAbsent(acl, at);
+  }
+
+  boolean isDeclared(Acl acl) {
+    return declared.containsKey(acl);
+  }
+
+  void compare(Plan plan) throws ExecutionException, InterruptedException {
+    if (declared.isEmpty()
+        && plan.ownership.prefixes("acls").isEmpty()
+        && plan.ownership.prefixes("users").isEmpty()) {
+      return;
+    }
+    Admin admin = plan.state.admin;
+    Set<Acl> actual = new HashSet<>(plan.state.acls());
+    var wanted = new HashMap<Acl, Location>();
+    // Kafka's tools store ACLs that this one would not create, and an export must accept them.
+    declared.forEach((acl, at) ->
+        plan.problems.attempt(() -> wanted.put(actual.contains(acl) ? acl : checked(acl, at), at)));
+    Step<AclBinding> creations =
+        plan.step(Step.batched(batch -> admin.createAcls(batch).values()::get));
+    Step<AclBindingFilter> deletions =
+        plan.removal(
+            Step.batched(batch -> {
+              Future<?> all = admin.deleteAcls(batch).all();
+              return _ -> all;
+            }));
+    for (Acl acl : AclView.of(wanted.keySet()).rules()) {
+      if (!actual.contains(acl) && !added.containsKey(acl)) {
+        Change change = change(plan, Action.CREATE, acl, Objects.requireNonNull(wanted.get(acl)));
+        creations.add(change, AclBindings.binding(acl));
+        if (!plan.state.hasAuthorizer()) {
+          change.reject(
+              "the cluster has no ACLs, because it was started without --secure or an authorizer");
+        }
+      }
+    }
+    for (Acl acl : plan.state.acls()) {
+      Optional<Location> owner =
+          wanted.containsKey(acl) || ofRoles.contains(acl)
+              ? Optional.empty()
+              : owner(plan.ownership, acl);
+      if (owner.isPresent()) {
+        deletions.add(
+            change(plan, Action.REMOVE, acl, owner.get()), AclBindings.binding(acl).toFilter());
+      }
+    }
+  }
+
+  private static Optional<Location> owner(Ownership ownership, Acl acl) {
+    return ownedName(acl)
+        .flatMap(name -> ownership.of("acls", name).or(() -> ownership.of("users", name)));
+  }
+
+  /** Returns the name that decides to which prefix an ACL belongs. */
+  static Optional<String> ownedName(Acl acl) {
+    return Optional.of(acl.resource().name()).filter(_ -> !UNOWNED.contains(acl.resource().type()));
+  }
+
+  private Change change(Plan plan, Action action, Acl acl, Location at)
+      throws ExecutionException, InterruptedException {
+    Change change = plan.add(action, "acl", AclSyntax.describe(acl), at);
+    plan.requireOnCluster(change, ALTER);
+    (change.isRemoval() ? removed : added).put(acl, change);
+    return change;
+  }
+
+  /** Applies the checks of {@code dure acl add}. */
+  private static Acl checked(Acl acl, Location at) {
+    ResourcePattern resource = acl.resource();
+    try {
+      AclSyntax.operation(acl.operation().name(), resource.type());
+    } catch (CommandException e) {
+      throw at.error(String.valueOf(e.getMessage()));
+    }
+    if (resource.name().isEmpty() || Grant.isInvalidTopic(resource)) {
+      throw at.error(
+          "invalid %s name '%s'; write several names as [a, b], and a prefix as 'a*'"
+              .formatted(key(resource.type()), resource.name()));
+    }
+    String host =
+        acl.host().equals(Acl.ANY_HOST)
+            ? acl.host()
+            : Grant.host(acl.host())
+                .orElseThrow(() ->
+                    at.error(
+                        "from expects an IP address or a network such as 10.0.0.0/8, but got "
+                            + acl.host()));
+    return new Acl(resource, acl.principal(), host, acl.operation(), acl.permission());
+  }
+
+  /** Writes one item for the operations that a principal has on a resource. */
+  static void export(Collection<Acl> acls, Export export) {
+    export.open("acls", Set.of());
+    var operations = new LinkedHashMap<Acl, List<String>>();
+    for (Acl acl : acls) {
+      var row =
+          new Acl(acl.resource(), acl.principal(), acl.host(), AclOperation.ALL, acl.permission());
+      operations.computeIfAbsent(row, _ -> new ArrayList<>()).add(AclSyntax.word(acl.operation()));
+    }
+    operations.forEach((acl, words) -> {
+      ResourcePattern resource = acl.resource();
+
+      Map<String, Object> item =
+          object("user", user(acl.principal()), AclSyntax.word(acl.permission()), words);
+      if (Grant.pattern(resource.type(), name(resource)).equals(resource)) {
+        item.put(
+            key(resource.type()),
+            resource.type() == ResourceType.CLUSTER ? "true" : name(resource));
+      } else {
+        item.putAll(
+            object(
+                key(resource.type()),
+                resource.name(),
+                "pattern",
+                AclSyntax.word(resource.patternType())));
+      }
+      if (!acl.host().equals(Acl.ANY_HOST)) {
+        item.put("from", acl.host());
+      }
+      export.add("acls", ownedName(acl).orElse(""), item);
+    });
+  }
+
+  /** Returns a principal without its type, unless that would change its meaning. */
+  static String user(String principal) {
+    String user = principal.replaceFirst("^" + AclSyntax.USER_TYPE, "");
+    return AclSyntax.principal(user).equals(principal) ? user : principal;
+  }
+
+  static String name(ResourcePattern resource) {
+    return resource.name() + (resource.patternType() == PatternType.PREFIXED ? "*" : "");
+  }
+}

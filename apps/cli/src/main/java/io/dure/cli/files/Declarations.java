@@ -1,0 +1,61 @@
+package io.dure.cli.files;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+
+/** Everything that the files declare. The constructor finds the errors that need no cluster. */
+final class Declarations {
+  private final Ownership ownership;
+  private final TeamSection teams;
+  private final MemberSection members;
+  private final SchemaSection schemas;
+  private final TopicSection topics;
+  private final QueueSection queues;
+  private final AclSection acls;
+  private final QuotaSection quotas;
+  private final UserSection users;
+
+  Declarations(ResourceFiles files) {
+    var problems = new Problems();
+    ownership = new Ownership(files, problems);
+    teams = new TeamSection(files, problems);
+    members = new MemberSection(files, problems);
+    topics = new TopicSection(files, problems);
+    schemas = new SchemaSection(files, problems);
+    queues = new QueueSection(files, problems);
+    acls = new AclSection(files, problems);
+    quotas = new QuotaSection(files, problems);
+    users = new UserSection(files, acls, quotas, problems);
+    problems.requireNone();
+  }
+
+  /**
+   * Compares the sections in the order in which their changes are applied.
+   *
+   * @param clientFiles the directory for the client files of new users
+   */
+  Plan plan(ClusterState state, Plan.Mode mode, Optional<Path> clientFiles)
+      throws ExecutionException, InterruptedException {
+    var plan = new Plan(state, ownership, mode);
+    teams.compare(plan);
+    plan.problems.requireNone();
+    if (mode == Plan.Mode.APPLY_AND_PRUNE && ownership.isEmpty()) {
+      plan.warnings.add(
+          "--prune removes nothing, because the files have neither a team nor prefixes");
+    }
+    queues.complete(plan, topics);
+    topics.compare(plan);
+    schemas.compare(plan);
+    members.compare(plan, teams, acls);
+    acls.compare(plan);
+    users.compare(plan, members, acls, clientFiles);
+    quotas.compare(plan, users.own);
+    queues.compare(plan, topics);
+    plan.problems.requireNone();
+    TeamRules.check(plan, teams, topics);
+    AccessLosses.add(plan, acls, users);
+    plan.validate();
+    return plan;
+  }
+}

@@ -1,0 +1,175 @@
+package io.dure.cli.files;
+
+import io.dure.cli.client.AclSyntax;
+import io.dure.cli.files.Change.Action;
+import io.dure.cli.security.AclBindings;
+import io.dure.metadata.team.TeamChange;
+import io.dure.metadata.team.TeamMember;
+import io.dure.metadata.team.TeamRole;
+import io.dure.security.Acl;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import org.apache.kafka.common.acl.AclOperation;
+import org.jspecify.annotations.Nullable;
+
+/** The section {@code members}, together with the roles in the section {@code users}. */
+final class MemberSection {
+  private record Declared(Location at, TeamMember member) {}
+
+  private final Map<String, Declared> declared = new TreeMap<>();
+
+  /**
+   * The members of the teams whose members the files cover, with the declarations of these teams.
+   */
+  private final Map<String, Location> owned = new HashMap<>();
+
+  /** Those among them whose passwords the files cover too. */
+  private final Set<String> ownedUsers = new HashSet<>();
+
+  MemberSection(ResourceFiles files, Problems problems) {
+    for (Yaml document : files.documents()) {
+      problems.attempt(() -> {
+        document
+            .get("members")
+            .map(Yaml::entries)
+            .orElse(Map.of())
+            .forEach((name, role) -> add(document, AclSyntax.principal(name), role));
+        document
+            .get("users")
+            .map(Yaml::entries)
+            .orElse(Map.of())
+            .forEach((name, user) ->
+                user.get("role")
+                    .ifPresent(role -> add(document, AclSyntax.USER_TYPE + name, role)));
+      });
+    }
+  }
+
+  private void add(Yaml document, String principal, Yaml role) {
+    String team =
+        TeamSection.nameOf(document)
+            .orElseThrow(() -> role.at().error("a role needs the key team in its document"));
+    if (principal.equals(Acl.EVERYONE) || principal.equals(AclSyntax.USER_TYPE + "ANONYMOUS")) {
+      throw role.at().error("a member must be a single authenticated user");
+    }
+    var member =
+        new Declared(role.at(), new TeamMember(principal, team, role.parse(TeamRole::parse)));
+    if (declared.putIfAbsent(principal, member) instanceof Declared first) {
+      throw role.at()
+          .error("%s already has a role at %s".formatted(AclSyntax.user(principal), first.at()));
+    }
+  }
+
+  boolean isDeclared(String principal) {
+    return declared.containsKey(principal);
+  }
+
+  /** Returns the declaration that covers a user because it is or becomes a member. */
+  Optional<Location> ownerOfUser(String principal) {
+    return Optional.ofNullable(declared.get(principal))
+        .map(Declared::at)
+        .or(() ->
+            Optional.ofNullable(owned.get(principal)).filter(_ -> ownedUsers.contains(principal)));
+  }
+
+  void compare(Plan plan, TeamSection teams, AclSection acls)
+      throws ExecutionException, InterruptedException {
+    var actual = new HashMap<String, TeamMember>();
+    teams.before.values().stream()
+        .flatMap(it -> it.members().stream())
+        .forEach(it -> actual.put(it.principal(), it));
+    Function<@Nullable TeamMember, List<Acl>> aclsOf =
+        it ->
+            it == null
+                ? List.of()
+                : it.role()
+                    .acls(Objects.requireNonNull(teams.after.get(it.team())), it.principal());
+    for (TeamMember member : actual.values()) {
+      acls.ofRoles.addAll(aclsOf.apply(member));
+      String prefix = Objects.requireNonNull(teams.after.get(member.team())).prefix();
+      plan.ownership
+          .of("users", prefix)
+          .or(() -> plan.ownership.of("members", prefix))
+          .filter(_ -> !plan.ownership.isIgnored(AclSyntax.user(member.principal())))
+          .ifPresent(at -> owned.put(member.principal(), at));
+      plan.ownership.of("users", prefix).ifPresent(_ -> ownedUsers.add(member.principal()));
+    }
+    var principals = new TreeSet<>(declared.keySet());
+    principals.addAll(owned.keySet());
+    Set<Acl> stored = principals.isEmpty() ? Set.of() : new HashSet<>(plan.state.acls());
+    Step<Step.Task> additions = plan.step(Step.oneByOne());
+    Step<Step.Task> removals = plan.removal(Step.oneByOne());
+    for (String principal : principals) {
+      Declared declaration = declared.get(principal);
+      TeamMember before = actual.get(principal);
+      TeamMember after = declaration == null ? null : declaration.member();
+      List<Acl> granted = aclsOf.apply(after);
+      acls.ofRoles.addAll(granted);
+      boolean isSame = Objects.equals(before, after);
+      if (isSame && (stored.containsAll(granted) || !plan.state.hasAuthorizer())) {
+        continue;
+      }
+      Action action =
+          before == null ? Action.CREATE : after == null ? Action.REMOVE : Action.UPDATE;
+      Location at =
+          declaration == null ? Objects.requireNonNull(owned.get(principal)) : declaration.at();
+      Change change = plan.add(action, "member", AclSyntax.user(principal), at);
+      change.fields.addAll(Change.differences(fields(before), fields(after)));
+      if (isSame) {
+        change.consequences.add("restores missing ACLs of its role");
+      } else if (before != null
+          && after != null
+          && !before.team().equals(after.team())
+          && !owned.containsKey(principal)) {
+        change.reject(
+            "it is a member of team %s, whose users are not in these files"
+                .formatted(before.team()));
+      }
+      plan.requireOnCluster(change, AclOperation.ALTER);
+      granted.stream().filter(it -> !stored.contains(it)).forEach(it -> acls.added.put(it, change));
+      var kept = new ArrayList<Acl>();
+      for (Acl acl : aclsOf.apply(before)) {
+        if (acls.isDeclared(acl) && !granted.contains(acl)) {
+          kept.add(acl);
+        } else if (!granted.contains(acl)) {
+          acls.removed.put(acl, change);
+        }
+      }
+      (after == null ? removals : additions)
+          .add(change, () -> apply(plan.state, before, after, kept));
+    }
+  }
+
+  /**
+   * @param kept the ACLs of the former role that the files also declare themselves
+   */
+  private static void apply(
+      ClusterState state, @Nullable TeamMember before, @Nullable TeamMember after, List<Acl> kept)
+      throws ExecutionException, InterruptedException {
+    if (before != null && (after == null || !after.team().equals(before.team()))) {
+      state.teams().change(new TeamChange.RemoveMember(before.team(), before.principal()));
+    }
+    if (after != null) {
+      state.teams().change(new TeamChange.AddMember(after.team(), after.principal(), after.role()));
+    }
+    if (!kept.isEmpty()) {
+      state.admin.createAcls(kept.stream().map(AclBindings::binding).toList()).all().get();
+    }
+  }
+
+  private static Map<String, String> fields(@Nullable TeamMember member) {
+    return member == null
+        ? Map.of()
+        : new TreeMap<>(Map.of("team", member.team(), "role", member.role().text()));
+  }
+}

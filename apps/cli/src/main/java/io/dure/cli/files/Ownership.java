@@ -1,0 +1,87 @@
+package io.dure.cli.files;
+
+import io.dure.admin.Grant;
+import io.dure.cli.terminal.CommandException;
+import io.dure.metadata.team.Team;
+import io.dure.security.ResourcePattern;
+import io.dure.security.ResourceType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The names for which the files claim to be complete, so that any other resource among them is a
+ * difference. A document claims its prefixes only for the sections that it has.
+ */
+final class Ownership {
+  private record Claim(String section, String prefix, Location at) {}
+
+  private final List<Claim> claims = new ArrayList<>();
+  private final List<ResourcePattern> ignored = new ArrayList<>();
+
+  Ownership(ResourceFiles files, Problems problems) {
+    files.forEachItem(
+        "ignore", problems, it -> ignored.add(Grant.pattern(ResourceType.GROUP, it.text())));
+    for (Yaml document : files.documents()) {
+      problems.attempt(() -> {
+        for (Yaml prefix : document.items("prefixes")) {
+          claim(document, prefix.parse(Ownership::prefix), prefix.at());
+        }
+      });
+    }
+  }
+
+  static String prefix(String text) {
+    String prefix = text.replaceFirst("\\*$", "");
+    if (!prefix.matches("[a-zA-Z0-9._-]+")) {
+      throw new CommandException(
+          "a prefix needs one or more letters, digits, '.', '_' or '-', but got '%s'"
+              .formatted(text));
+    }
+    return prefix;
+  }
+
+  /** Returns a prefix together with that of its dead-letter topics. */
+  static List<String> withDeadLetters(String prefix) {
+    return List.of(prefix, Team.DEAD_LETTERS + prefix);
+  }
+
+  void claim(Yaml document, String prefix, Location at) {
+    document
+        .entries()
+        .forEach((section, value) -> {
+          if (!value.isNothing()) {
+            withDeadLetters(prefix).forEach(it -> claims.add(new Claim(section, it, at)));
+          }
+        });
+  }
+
+  boolean isEmpty() {
+    return claims.isEmpty();
+  }
+
+  boolean isIgnored(String name) {
+    return ignored.stream().anyMatch(it -> it.covers(name));
+  }
+
+  /** Returns the declaration of the prefix that covers a name. */
+  Optional<Location> of(String section, String name) {
+    return isIgnored(name)
+        ? Optional.empty()
+        : claims.stream()
+            .filter(it -> it.section().equals(section) && name.startsWith(it.prefix()))
+            .map(Claim::at)
+            .findFirst();
+  }
+
+  /** Returns the prefixes of a section with their declarations, unless they are ignored. */
+  Map<String, Location> prefixes(String section) {
+    var prefixes = new TreeMap<String, Location>();
+    claims.stream()
+        .filter(it -> it.section().equals(section) && !isIgnored(it.prefix()))
+        .forEach(it -> prefixes.putIfAbsent(it.prefix(), it.at()));
+    return prefixes;
+  }
+}

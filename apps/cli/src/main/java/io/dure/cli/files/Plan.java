@@ -1,0 +1,137 @@
+package io.dure.cli.files;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.function.LongConsumer;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.PolicyViolationException;
+
+/**
+ * The changes that make a cluster match the files, and the requests that make them. There is no
+ * state besides the cluster, and each request leaves it in a state from which the next plan
+ * continues. Removals come last and in reverse order, so a replacement exists before the original
+ * is removed.
+ */
+final class Plan {
+  enum Mode {
+    /** Shows all changes. A user that may only describe gets no validation by the brokers. */
+    SHOW,
+    APPLY,
+    APPLY_AND_PRUNE
+  }
+
+  final ClusterState state;
+  final Ownership ownership;
+  final Mode mode;
+
+  /** The reasons why the files cannot be compared with the cluster. */
+  final Problems problems = new Problems();
+
+  final List<Change> changes = new ArrayList<>();
+  final Set<String> warnings = new LinkedHashSet<>();
+  private final List<Step<?>> steps = new ArrayList<>();
+  private final List<Step<?>> removals = new ArrayList<>();
+
+  Plan(ClusterState state, Ownership ownership, Mode mode) {
+    this.state = state;
+    this.ownership = ownership;
+    this.mode = mode;
+  }
+
+  Change add(Change.Action action, String kind, String name, Location at) {
+    var change = new Change(action, kind, name, at);
+    changes.add(change);
+    return change;
+  }
+
+  <T> Step<T> step(Step<T> step) {
+    steps.add(step);
+    return step;
+  }
+
+  <T> Step<T> removal(Step<T> step) {
+    removals.addFirst(step);
+    return step;
+  }
+
+  /** Returns whether this run makes the change, or would make it. */
+  boolean includes(Change change) {
+    return mode != Mode.APPLY || !change.isRemoval();
+  }
+
+  /** Checks the permission for a request that cannot be validated. */
+  void requireOnCluster(Change change, AclOperation operation)
+      throws ExecutionException, InterruptedException {
+    if (mode != Mode.SHOW && !state.mayOnCluster(operation)) {
+      change.reject("the change requires %s on the cluster".formatted(operation));
+    }
+  }
+
+  /** Reports the prefixes under which a listing may be incomplete. */
+  void rejectHidden(String section, Set<String> hidden) {
+    ownership
+        .prefixes(section)
+        .forEach((prefix, at) -> {
+          if (hidden.contains(prefix)) {
+            problems.add(
+                at.error(
+                    "the user may not describe all %s that start with %s, so they cannot be compared; grant DESCRIBE, or list the prefix under ignore"
+                        .formatted(section, prefix)));
+          }
+        });
+  }
+
+  /** Sends the validate-only requests, and adds their rejections to the changes. */
+  void validate() throws InterruptedException {
+    for (Step<?> step : steps) {
+      step.validate((change, failure) -> {
+        if (mode == Mode.SHOW && failure.orElse(null) instanceof AuthorizationException) {
+          warnings.add("the brokers have not validated the changes that this user may not make");
+        } else if (!(change.hasNewPolicy
+            && failure.orElse(null) instanceof PolicyViolationException)) {
+          failure.ifPresent(it -> change.reject(state.describe(it)));
+        }
+      });
+    }
+  }
+
+  /** Fails if a change cannot be made. A plan only shows why a removal could not. */
+  void requireValid() {
+    changes.stream()
+        .filter(it -> mode == Mode.APPLY_AND_PRUNE || !it.isRemoval())
+        .forEach(it -> it.obstacles.forEach(problems::add));
+    problems.requireNone();
+  }
+
+  /** Makes the changes, up to the first batch that has a failure. */
+  void apply(LongConsumer progress) throws InterruptedException {
+    var all = new ArrayList<>(steps);
+    if (mode == Mode.APPLY_AND_PRUNE) {
+      all.addAll(removals);
+    }
+    var pending = new HashMap<Change, Integer>();
+    all.forEach(step -> step.changes().forEach(it -> pending.merge(it, 1, Integer::sum)));
+    var failed = new HashSet<Change>();
+    for (Step<?> step : all) {
+      step.apply(
+          (change, failure) -> {
+            if (failure.isPresent()) {
+              failed.add(change);
+              change.reject(state.describe(failure.get()));
+              change.obstacles.forEach(problems::add);
+            } else if (pending.merge(change, -1, Integer::sum) == 0) {
+              pending.remove(change);
+              change.isApplied = true;
+              progress.accept(pending.size());
+            }
+          },
+          failed::isEmpty);
+    }
+  }
+}

@@ -1,0 +1,171 @@
+package io.dure.cli.files;
+
+import io.dure.cli.client.AclSyntax;
+import io.dure.cli.config.QuotaKind;
+import io.dure.cli.config.QuotaTarget;
+import io.dure.cli.files.Change.Action;
+import io.dure.text.Units;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterClientQuotasOptions;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
+import org.jspecify.annotations.Nullable;
+
+/** The section {@code quotas}, together with the limits in the section {@code users}. */
+final class QuotaSection {
+  static final List<String> LIMITS = Stream.of(QuotaKind.values()).map(AclSyntax::word).toList();
+  private static final List<String> ENTITIES =
+      List.of(ClientQuotaEntity.USER, ClientQuotaEntity.CLIENT_ID, ClientQuotaEntity.IP);
+  private static final String DEFAULT = "*";
+
+  private record Declared(Location at, Map<String, Double> limits) {}
+
+  private final Map<ClientQuotaEntity, Declared> declared = new HashMap<>();
+
+  QuotaSection(ResourceFiles files, Problems problems) {
+    files.forEachItem(
+        "quotas",
+        problems,
+        item -> {
+          item.entries(Stream.concat(ENTITIES.stream(), LIMITS.stream()).toList());
+          var entity = new HashMap<String, @Nullable String>();
+          ENTITIES.forEach(type ->
+              item.get(type)
+                  .map(Yaml::text)
+                  .ifPresent(it -> entity.put(type, it.equals(DEFAULT) ? null : it)));
+          if (entity.isEmpty() || LIMITS.stream().allMatch(it -> item.get(it).isEmpty())) {
+            throw item.at()
+                .error(
+                    "a quota needs a user, client-id or ip, and a limit, as in {client-id: etl, consume: 10MB}");
+          }
+          add(new ClientQuotaEntity(entity), item);
+        });
+  }
+
+  /** Declares the limits in a mapping, if it has any. */
+  void add(ClientQuotaEntity entity, Yaml item) {
+    var limits = new TreeMap<String, Double>();
+    for (QuotaKind kind : QuotaKind.values()) {
+      item.get(AclSyntax.word(kind)).ifPresent(it -> limits.put(kind.key(), it.parse(kind::parse)));
+    }
+    if (!limits.isEmpty()
+        && declared.putIfAbsent(entity, new Declared(item.at(), limits))
+            instanceof Declared first) {
+      throw item.at()
+          .error(
+              "the quota of %s is already declared at %s"
+                  .formatted(QuotaTarget.describe(entity), first.at()));
+    }
+  }
+
+  /**
+   * @param ownUsers the users whose quotas the files cover, besides those under their prefixes
+   */
+  void compare(Plan plan, Map<String, Location> ownUsers)
+      throws ExecutionException, InterruptedException {
+    if (declared.isEmpty() && ownUsers.isEmpty() && plan.ownership.prefixes("quotas").isEmpty()) {
+      return;
+    }
+    Admin admin = plan.state.admin;
+    Map<ClientQuotaEntity, Map<String, Double>> actual = read(admin);
+    Function<Boolean, Step.Sender<ClientQuotaAlteration>> sender =
+        only ->
+            batch -> {
+              var results =
+                  admin
+                      .alterClientQuotas(batch, new AlterClientQuotasOptions().validateOnly(only))
+                      .values();
+              return it -> results.get(it.entity());
+            };
+    Step<ClientQuotaAlteration> alterations = plan.step(Step.validated(sender));
+    Step<ClientQuotaAlteration> removals = plan.removal(Step.batched(sender.apply(false)));
+    var entities = new ArrayList<>(actual.keySet());
+    declared.keySet().stream().filter(it -> !actual.containsKey(it)).forEach(entities::add);
+    entities.sort(Comparator.comparing(QuotaTarget::describe));
+    for (ClientQuotaEntity entity : entities) {
+      Declared wanted = declared.get(entity);
+      Map<String, Double> before = actual.getOrDefault(entity, Map.of());
+      Map<String, Double> after = wanted == null ? Map.of() : wanted.limits();
+      Optional<Location> at =
+          wanted != null
+              ? Optional.of(wanted.at())
+              : Optional.ofNullable(ownUsers.get(user(entity)))
+                  .or(() -> plan.ownership.of("quotas", owner(entity)));
+      if (at.isPresent() && !before.equals(after)) {
+        Action action =
+            wanted == null ? Action.REMOVE : before.isEmpty() ? Action.CREATE : Action.UPDATE;
+        Change change = plan.add(action, "quota", QuotaTarget.describe(entity), at.get());
+        change.fields.addAll(Change.differences(fields(before), fields(after)));
+        var operations =
+            Stream.concat(before.keySet().stream(), after.keySet().stream())
+                .distinct()
+                .map(key -> new ClientQuotaAlteration.Op(key, after.get(key)))
+                .toList();
+        (wanted == null ? removals : alterations)
+            .add(change, new ClientQuotaAlteration(entity, operations));
+        plan.requireOnCluster(change, org.apache.kafka.common.acl.AclOperation.ALTER_CONFIGS);
+      }
+    }
+  }
+
+  static ClientQuotaEntity ofUser(String name) {
+    return new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, name));
+  }
+
+  private static String user(ClientQuotaEntity entity) {
+    return Objects.requireNonNullElse(entity.entries().get(ClientQuotaEntity.USER), "");
+  }
+
+  /** Returns the name that decides to which prefix a quota belongs. */
+  private static String owner(ClientQuotaEntity entity) {
+    return entity.entries().containsKey(ClientQuotaEntity.USER)
+        ? user(entity)
+        : Objects.requireNonNullElse(entity.entries().get(ClientQuotaEntity.CLIENT_ID), "");
+  }
+
+  static Map<ClientQuotaEntity, Map<String, Double>> read(Admin admin)
+      throws ExecutionException, InterruptedException {
+    return new HashMap<>(admin.describeClientQuotas(ClientQuotaFilter.all()).entities().get());
+  }
+
+  static Map<String, String> fields(Map<String, Double> limits) {
+    var fields = new LinkedHashMap<String, String>();
+    for (QuotaKind kind : QuotaKind.values()) {
+      if (limits.get(kind.key()) instanceof Double limit) {
+        String number = BigDecimal.valueOf(limit).stripTrailingZeros().toPlainString();
+        fields.put(AclSyntax.word(kind), Units.format(kind.key(), number));
+      }
+    }
+    return fields;
+  }
+
+  static void export(Map<ClientQuotaEntity, Map<String, Double>> quotas, Export export) {
+    export.open("quotas", Set.of());
+    quotas.entrySet().stream()
+        .sorted(Comparator.comparing(it -> QuotaTarget.describe(it.getKey())))
+        .forEach(quota -> {
+          Map<String, String> entity = quota.getKey().entries();
+          var item = new LinkedHashMap<String, Object>();
+          ENTITIES.stream()
+              .filter(entity::containsKey)
+              .forEach(it -> item.put(it, Objects.requireNonNullElse(entity.get(it), DEFAULT)));
+          item.putAll(fields(quota.getValue()));
+          export.add("quotas", export.ownerOfUser(owner(quota.getKey())), item);
+        });
+  }
+}

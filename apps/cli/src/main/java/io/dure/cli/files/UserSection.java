@@ -1,0 +1,193 @@
+package io.dure.cli.files;
+
+import io.dure.admin.Grant;
+import io.dure.cli.client.AclSyntax;
+import io.dure.cli.client.FailureText;
+import io.dure.cli.files.Change.Action;
+import io.dure.cli.security.NewUser;
+import io.dure.cli.security.ScramUsers;
+import io.dure.cli.terminal.CommandException;
+import io.dure.metadata.team.TeamMember;
+import io.dure.rpc.TeamReport;
+import io.dure.security.Acl;
+import io.dure.security.PermissionType;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
+
+/**
+ * The section {@code users}: those that have a password, with the keys of {@code dure user create}.
+ */
+final class UserSection {
+  private static final String PASSWORD_FILE = "password-file";
+
+  private record Declared(Location at, Optional<Path> passwordFile) {}
+
+  private final Map<String, Declared> declared = new TreeMap<>();
+
+  /** The users that the files cover, whether they declare or remove them. */
+  final Map<String, Location> own = new HashMap<>();
+
+  final Map<String, Change> removed = new HashMap<>();
+
+  UserSection(ResourceFiles files, AclSection acls, QuotaSection quotas, Problems problems) {
+    List<String> keys = new ArrayList<>(List.of(PASSWORD_FILE, "role", "admin"));
+    Stream.of(Grant.Use.values()).map(AclSyntax::word).forEach(keys::add);
+    keys.addAll(QuotaSection.LIMITS);
+    files.forEach(
+        "users",
+        problems,
+        (name, user) -> {
+          user.entries(keys);
+          List<Grant> grants =
+              Grant.of(
+                  use -> user.items(AclSyntax.word(use)).stream().map(Yaml::text).toList(),
+                  user.get("admin").map(Yaml::isTrue).orElse(false));
+          grants.forEach(it ->
+              acls.add(
+                  it.acl(AclSyntax.USER_TYPE + name, Acl.ANY_HOST, PermissionType.ALLOW),
+                  user.at()));
+          quotas.add(QuotaSection.ofUser(name), user);
+          declared.put(name, new Declared(user.at(), user.get(PASSWORD_FILE).map(Yaml::path)));
+        });
+  }
+
+  /**
+   * @param directory the directory for the client files of new users
+   */
+  void compare(Plan plan, MemberSection members, AclSection acls, Optional<Path> directory)
+      throws ExecutionException, InterruptedException {
+    if (declared.isEmpty() && plan.ownership.prefixes("users").isEmpty()) {
+      return;
+    }
+    var users = new ScramUsers(plan.state.admin);
+    var creator = new NewUser.Creator(plan.state.cluster, plan.state.admin);
+    Map<String, List<String>> actual = users.all();
+    Step<Step.Task> creations = plan.step(Step.oneByOne());
+    for (var each : declared.entrySet()) {
+      Location at = each.getValue().at();
+      var user = new NewUser(each.getKey(), each.getValue().passwordFile(), directory);
+      List<String> mechanisms = actual.getOrDefault(user.name(), List.of());
+      if (mechanisms.isEmpty() || user.isIncomplete(mechanisms)) {
+        Change change = plan.add(Action.CREATE, "user", user.name(), at);
+        directory
+            .filter(_ -> mechanisms.isEmpty())
+            .ifPresent(it ->
+                change.fields.add(
+                    new Change.Field("files", Optional.empty(), Optional.of(it.toString()))));
+        validate(plan, creator, user, mechanisms, change);
+        creations.add(change, () -> creator.create(user, mechanisms));
+      }
+    }
+    Step<Step.Task> deletions = plan.removal(Step.oneByOne());
+    // A user with permissions elsewhere does not belong to the files alone.
+    Set<String> keeping =
+        Stream.concat(
+                plan.state.acls().stream().filter(it -> !acls.removed.containsKey(it)),
+                acls.added.keySet().stream())
+            .map(Acl::principal)
+            .collect(Collectors.toSet());
+    Set<String> names = new TreeSet<>(actual.keySet());
+    names.addAll(declared.keySet());
+    for (String name : names) {
+      String principal = AclSyntax.USER_TYPE + name;
+      Optional<Location> at =
+          plan.ownership.of("users", name).or(() -> members.ownerOfUser(principal));
+      if (at.isEmpty()) {
+        continue;
+      } else if (declared.containsKey(name)) {
+        own.put(name, at.get());
+      } else if (!members.isDeclared(principal) && !keeping.contains(principal)) {
+        own.put(name, at.get());
+        Change change = plan.add(Action.REMOVE, "user", name, at.get());
+        if (plan.state.cluster.settings().loginName().equals(Optional.of(name))) {
+          change.reject("this command is authenticated as that user");
+        }
+        plan.requireOnCluster(change, AclOperation.ALTER);
+        deletions.add(change, () -> users.delete(name, actual.getOrDefault(name, List.of())));
+        removed.put(name, change);
+      }
+    }
+  }
+
+  private static void validate(
+      Plan plan, NewUser.Creator creator, NewUser user, List<String> mechanisms, Change change)
+      throws ExecutionException, InterruptedException {
+    try {
+      user.validateName();
+      // A plan runs where the secrets are not available.
+      if (plan.mode != Plan.Mode.SHOW) {
+        plan.requireOnCluster(change, AclOperation.ALTER);
+        user.validateSecrets(mechanisms);
+        creator.validate(user);
+      }
+    } catch (CommandException | IOException e) {
+      change.reject(FailureText.message(e));
+    }
+  }
+
+  /**
+   * Exports users, ACLs and quotas. A user's usual permissions and its quota stay with the user.
+   */
+  static void export(ClusterState state, List<TeamReport> teams, Export export)
+      throws ExecutionException, InterruptedException {
+    Set<String> names = new ScramUsers(state.admin).all().keySet();
+    var acls = new LinkedHashSet<>(state.acls());
+    var roles = new HashMap<String, String>();
+    for (TeamReport team : teams) {
+      for (TeamMember member : team.members()) {
+        member.role().acls(team.team(), member.principal()).forEach(acls::remove);
+        String name = AclSection.user(member.principal());
+        export.addMember(name, team.team().prefix());
+        roles.put(name, member.role().text());
+      }
+    }
+    Map<String, List<Acl>> byPrincipal =
+        acls.stream().collect(Collectors.groupingBy(Acl::principal));
+    var quotas = QuotaSection.read(state.admin);
+    export.open("users", Set.of());
+    for (String name : names) {
+      String owner = export.ownerOfUser(name);
+      var user = new LinkedHashMap<String, Object>();
+      Optional.ofNullable(roles.remove(name)).ifPresent(it -> user.put("role", it));
+      for (Grant.Use use : Grant.Use.values()) {
+        var resources = new ArrayList<String>();
+        for (Acl acl : byPrincipal.getOrDefault(AclSyntax.USER_TYPE + name, List.of())) {
+          String resource = AclSection.name(acl.resource());
+          var grant = new Grant(use.operation, Grant.pattern(use.type, resource));
+          if (acl.equals(grant.acl(acl.principal(), Acl.ANY_HOST, PermissionType.ALLOW))
+              && export.isTogether(owner, resource)) {
+            resources.add(resource);
+            acls.remove(acl);
+          }
+        }
+        if (!resources.isEmpty()) {
+          user.put(AclSyntax.word(use), resources);
+        }
+      }
+      Optional.ofNullable(quotas.remove(QuotaSection.ofUser(name)))
+          .map(QuotaSection::fields)
+          .ifPresent(user::putAll);
+      export.put("users", owner, name, user);
+    }
+    if (!roles.isEmpty()) {
+      export.open("members", Set.of());
+      roles.forEach((name, role) -> export.put("members", export.ownerOfUser(name), name, role));
+    }
+    AclSection.export(acls, export);
+    QuotaSection.export(quotas, export);
+  }
+}
