@@ -91,7 +91,7 @@ final class RegistryExamples {
     return of(new ReadRegistry(query), topic(DESCRIBE));
   }
 
-  private static Example of(RegistryRequest<?> request, ResourcePermission... needs) {
+  static Example of(RegistryRequest<?> request, ResourcePermission... needs) {
     return new Example(
         fixture -> {
           TopicId id = fixture.cluster.topic(RegistryTopic.NAME, 1);

@@ -27,6 +27,7 @@ import io.dure.sim.SimScheduler;
 import io.dure.sim.Trace;
 import io.dure.sim.broker.BrokerCluster;
 import io.dure.sim.broker.Client;
+import io.dure.sim.broker.CompleteBrokers;
 import io.dure.sim.node.FaultyCluster;
 import io.dure.sim.store.StoreContents;
 import io.dure.wire.WireError;
@@ -129,6 +130,22 @@ class RegistryTopicTest {
     assertThat(append(site, 6)).isInstanceOf(AppendOutcome.Committed.class);
     site.configure(NAME, "registry.enable", "true");
     assertThat(code(site.call(ANY, byId(6)))).isZero();
+  }
+
+  @Test
+  void leaderAppliesThePermissionsOfAForwardedUser() {
+    var site = new RegistryCluster(CompleteBrokers.AUTHORIZER);
+    int id = site.register(ANY, 1);
+
+    for (int i = 0; i < 12; i++) {
+      Pending<String> outcome = new Pending<>();
+      site.brokers
+          .as("stranger")
+          .call(byId(id))
+          .run(it -> outcome.accept(it.toString()), e -> outcome.accept(e.text()));
+      site.admin.awaitResponse(outcome);
+      assertThat(outcome.get()).contains("requires DESCRIBE");
+    }
   }
 
   @Test
