@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import org.apache.avro.LogicalType;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
-import org.apache.avro.Schema.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,16 +23,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class AvroResolution {
   /** The writer's types that a reader's type accepts besides itself. */
-  private static final Map<Type, Set<Type>> PROMOTIONS =
+  private static final Map<Schema.Type, Set<Schema.Type>> PROMOTIONS =
       Map.of(
-          Type.LONG, Set.of(Type.INT),
-          Type.FLOAT, Set.of(Type.INT, Type.LONG),
-          Type.DOUBLE, Set.of(Type.INT, Type.LONG, Type.FLOAT),
-          Type.STRING, Set.of(Type.BYTES),
-          Type.BYTES, Set.of(Type.STRING));
+          Schema.Type.LONG, Set.of(Schema.Type.INT),
+          Schema.Type.FLOAT, Set.of(Schema.Type.INT, Schema.Type.LONG),
+          Schema.Type.DOUBLE, Set.of(Schema.Type.INT, Schema.Type.LONG, Schema.Type.FLOAT),
+          Schema.Type.STRING, Set.of(Schema.Type.BYTES),
+          Schema.Type.BYTES, Set.of(Schema.Type.STRING));
 
   private final Limits limits;
-  private final Map<Schema, Map<Schema, List<Incompatibility>>> records = new IdentityHashMap<>();
+  private final IdentityHashMap<Schema, IdentityHashMap<Schema, List<Incompatibility>>> records =
+      new IdentityHashMap<>();
   private final List<String> warnings = new ArrayList<>();
 
   AvroResolution(Limits limits) {
@@ -79,9 +79,9 @@ final class AvroResolution {
   }
 
   private static boolean isNamed(Schema type) {
-    return type.getType() == Type.RECORD
-        || type.getType() == Type.ENUM
-        || type.getType() == Type.FIXED;
+    return type.getType() == Schema.Type.RECORD
+        || type.getType() == Schema.Type.ENUM
+        || type.getType() == Schema.Type.FIXED;
   }
 
   private static Incompatibility mismatch(Schema reader, Schema writer, String path) {

@@ -38,7 +38,7 @@ final class JsonSchemaGraph {
       Map<String, Resource> document) {}
 
   private final Limits limits = new Limits();
-  private final Map<JsonNode, Subschema> schemas = new IdentityHashMap<>();
+  private final IdentityHashMap<JsonNode, Subschema> schemas = new IdentityHashMap<>();
   private final Map<String, Resource> references = new HashMap<>();
   private final Queue<Runnable> links = new ArrayDeque<>();
   private final StringBuilder allTexts = new StringBuilder();

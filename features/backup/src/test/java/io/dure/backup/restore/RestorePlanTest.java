@@ -195,6 +195,14 @@ class RestorePlanTest {
   }
 
   @Test
+  void schemasAreRejectedBeforeFinalizing() {
+    var schemas = topic("_schemas", Map.of("cleanup.policy", "compact", "registry.enable", "true"));
+
+    assertThatThrownBy(() -> plan(only("a", Map.of()), topic("a", Map.of()), schemas))
+        .hasMessageContaining("upgrade finalize");
+  }
+
+  @Test
   void retentionThatWouldDeleteTheRecordsIsAnnouncedBeforeFinalizing() {
     ageMs = 8 * DAY_MS;
     RestorePoint.Topic old = topic("old", Map.of());

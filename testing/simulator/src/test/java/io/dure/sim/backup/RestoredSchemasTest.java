@@ -4,7 +4,9 @@ import static io.dure.sim.backup.ScriptedCluster.valuesIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Modified;
+import io.dure.controller.api.Command;
 import io.dure.metadata.RegistryTopic;
+import io.dure.metadata.backup.BackupChange;
 import io.dure.model.RestoreOptions;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupRequest;
@@ -15,6 +17,7 @@ import io.dure.rpc.RegistrySchema;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -150,6 +153,32 @@ class RestoredSchemasTest {
 
     assertThat(schema(target, 1)).isEqualTo("string");
     assertThat(valuesIn(target.point(), "old")).anyMatch(it -> it.contains("int"));
+  }
+
+  @Test
+  void registryThatAppearsAfterThePlanStopsTheRestore() {
+    ScriptedCluster source = source();
+    StoredPoint point = source.point();
+    ScriptedCluster target = besides(source);
+    var begin =
+        new BackupChange.BeginRestore(
+            new UUID(1, 1),
+            Optional.empty(),
+            point.ref(),
+            ONLY_A,
+            point.point().source(),
+            plan(target, point, ONLY_A).notices());
+    register(target, "string");
+
+    target.admin.execute(new Command.ChangeBackup(begin));
+    target.cluster.runForMs(1_000);
+
+    assertThat(target.image().topic("a")).isEmpty();
+    assertThat(
+            target
+                .call(() -> target.brokers.call(new BackupAdminRequest.DescribeBackup()))
+                .toString())
+        .contains("Cancel the restore");
   }
 
   @Test
