@@ -74,7 +74,7 @@ final class AvroResolution {
 
   private static boolean matches(Schema reader, Schema writer) {
     return reader.getType() == writer.getType()
-        ? !isNamed(reader) || schemaNameEquals(reader, writer)
+        ? (!isNamed(reader) || schemaNameEquals(reader, writer))
         : PROMOTIONS.getOrDefault(reader.getType(), Set.of()).contains(writer.getType());
   }
 

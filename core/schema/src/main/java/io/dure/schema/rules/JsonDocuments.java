@@ -186,12 +186,12 @@ record JsonDocuments(
   boolean satisfies(String keyword, BigDecimal number) {
     limits.step(schemas.size() + number.precision() / 8 + Math.abs(number.scale()) / 8);
     if (keyword.equals("multipleOf")) {
-      return Stream.concat(
-              Stream.of(
-                  value().map(JsonNode::decimalValue).orElse(null),
-                  kind() == JsonKind.FRACTION ? null : BigDecimal.ONE),
-              schemas.stream().map(schema -> schema.numbers.get(keyword)))
-          .anyMatch(factor -> factor != null && factor.remainder(number).signum() == 0);
+      var factors = new ArrayList<>(value().map(JsonNode::decimalValue).stream().toList());
+      schemas.forEach(it -> Optional.ofNullable(it.numbers.get(keyword)).ifPresent(factors::add));
+      if (kind() != JsonKind.FRACTION) {
+        factors.add(BigDecimal.ONE);
+      }
+      return factors.stream().anyMatch(factor -> factor.remainder(number).signum() == 0);
     }
     Bound own = bound(Bound.isLower(keyword));
     return own != null && Bound.ORDER.compare(own, Bound.of(keyword, number)) >= 0;

@@ -126,7 +126,7 @@ final class JsonInclusion {
     if (keyword.equals("anyOf") || keyword.equals("oneOf")) {
       return branches(writer, reader.children(keyword).values(), keyword, path);
     }
-    return keyword.equals("not") && avoids(writer, reader.child(keyword))
+    return (keyword.equals("not") && avoids(writer, reader.child(keyword)))
         ? List.of()
         : List.of(JsonProblems.undecided(path, keyword));
   }
@@ -142,9 +142,9 @@ final class JsonInclusion {
       List<Incompatibility> problems = problems(writer, branches.get(i), path);
       if (problems.isEmpty()) {
         int match = i;
-        return keyword.equals("anyOf")
+        return (keyword.equals("anyOf")
                 || IntStream.range(0, branches.size())
-                    .allMatch(other -> other == match || avoids(writer, branches.get(other)))
+                    .allMatch(other -> other == match || avoids(writer, branches.get(other))))
             ? problems
             : List.of(JsonProblems.overlap(path));
       }
@@ -276,6 +276,6 @@ final class JsonInclusion {
     if (!problems.isEmpty() && read.kinds.isEmpty()) {
       return List.of(JsonProblems.forbidden(path));
     }
-    return problems.isEmpty() || !written.isEmpty() ? problems : List.of(JsonProblems.open(path));
+    return (problems.isEmpty() || !written.isEmpty()) ? problems : List.of(JsonProblems.open(path));
   }
 }

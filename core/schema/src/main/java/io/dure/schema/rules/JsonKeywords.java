@@ -52,7 +52,7 @@ record JsonKeywords(
           value.isArray() && !value.isEmpty() && children(keyword, keyword, value);
       case "prefixItems" -> value.isArray() && children(keyword, keyword, value);
       case "items" ->
-          value.isArray() && draft < 2020
+          (value.isArray() && draft < 2020)
               ? children(keyword, "prefixItems", value)
               : child(keyword, keyword, value);
       case "additionalItems" -> !json.path("items").isArray() || child(keyword, "items", value);

@@ -73,7 +73,7 @@ final class JsonProblems {
         path,
         "compatibility cannot be decided, because the writer does not have the reader's "
             + name
-            + (name.startsWith("unevaluated") || name.endsWith("Ref")
+            + ((name.startsWith("unevaluated") || name.endsWith("Ref"))
                 ? " with the same schemas around it"
                 : " in the same form"),
         "restore the registered form of " + name + ", or remove the keyword",

@@ -105,7 +105,7 @@ final class JsonSchemaGraph {
     boolean onlyRef = json.has("$ref") && outer.draft() <= 7;
     String id = onlyRef ? "" : id(json, outer.draft());
     limits.step(address(id).isEmpty() ? 0 : outer.uri().length() / 8);
-    Resource resource = address(id).isEmpty() || path.equals("#") ? outer : resource(json, outer);
+    Resource resource = (address(id).isEmpty() || path.equals("#")) ? outer : resource(json, outer);
     for (String anchor :
         List.of(
             fragment(id), json.path("$anchor").asText(), json.path("$dynamicAnchor").asText())) {
@@ -116,10 +116,11 @@ final class JsonSchemaGraph {
             json,
             resource.draft(),
             schema,
-            (step, child) -> schema(child, resource, Limits.abbreviate(path + "/" + step, 200)));
+            (step, child) -> schema(child, resource, below(path, step)));
     json.forEachEntry((keyword, value) -> {
       if (keyword.equals("definitions") || keyword.equals("$defs")) {
-        value.forEachEntry((name, child) -> keywords.nested().apply(keyword + "/" + name, child));
+        value.forEachEntry(
+            (name, child) -> schema(child, resource, below(path, keyword + "/" + name)));
       } else if (keyword.equals("$ref")) {
         links.add(() -> link(schema, value, resource));
       } else if (keyword.equals("$dynamicRef") || keyword.equals("$recursiveRef")) {
@@ -129,6 +130,10 @@ final class JsonSchemaGraph {
       }
     });
     return schema;
+  }
+
+  private static String below(String path, String step) {
+    return Limits.abbreviate(path + "/" + step, 200);
   }
 
   /** The target of a dynamic reference may depend on any part of any document. */
@@ -143,16 +148,15 @@ final class JsonSchemaGraph {
     String address = address(ref.asText());
     limits.step(address.isEmpty() ? 0 : from.uri().length() / 8);
     String uri = resolve(from.uri(), address);
-    Resource in =
-        address.isEmpty()
-            ? from
-            : from.document()
-                .getOrDefault(uri, references.getOrDefault(address, references.get(uri)));
+    Resource in = address.isEmpty() ? from : from.document().get(uri);
+    if (in == null) {
+      in = references.get(references.containsKey(address) ? address : uri);
+    }
     String fragment = fragment(ref.asText());
     JsonNode target = null;
     if (in != null && ref.isTextual()) {
       target =
-          fragment.isEmpty() || fragment.startsWith("/")
+          (fragment.isEmpty() || fragment.startsWith("/"))
               ? in.root().at(fragment)
               : in.anchors().get(fragment);
     }

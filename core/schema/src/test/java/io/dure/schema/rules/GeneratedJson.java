@@ -72,7 +72,7 @@ final class GeneratedJson {
   }
 
   private JsonNode inner(int depth) {
-    return draft > 0 && random.nextInt(6) == 0
+    return (draft > 0 && random.nextInt(6) == 0)
         ? JSON.booleanNode(random.nextBoolean())
         : schema(depth - 1, true);
   }
