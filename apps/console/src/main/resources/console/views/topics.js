@@ -13,6 +13,7 @@ import {createTopic, moveReplicas} from './topic-actions.js';
 import {chartOf} from './topic-chart.js';
 import {topicHead} from './topic-head.js';
 import {settingsOf} from './topic-settings.js';
+import {schemasOf} from './schemas.js';
 import {producersOf} from './producers.js';
 
 export function open(main, context) {
@@ -128,6 +129,7 @@ const PARTS = {
   partitions: partitionsOf,
   producers: producersOf,
   groups: groupsOf,
+  schemas: schemasOf,
   charts: chartOf,
   settings: settingsOf,
 };

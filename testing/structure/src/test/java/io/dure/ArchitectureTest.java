@@ -281,7 +281,7 @@ class ArchitectureTest {
         "http", Set.of("base", "text", "config", "security", "metadata", "rpc"));
     allowedDependencies.put("search", Set.of("text", "schema"));
     allowedDependencies.put(
-        "admin", Set.of("base", "text", "model", "security", "rpc", "metadata.team"));
+        "admin", Set.of("base", "text", "model", "security", "rpc", "metadata.team", "schema"));
     allowedDependencies.put("client", Set.of("base", "text", "wire", "security"));
     allowedDependencies.put("pki", Set.of("text", "client"));
     allowedDependencies.put("config", Set.of("base", "text"));

@@ -78,7 +78,7 @@ class DocsTest {
   private static final Pattern SETTING =
       Pattern.compile("([a-z][a-z0-9-]*(?:\\.[a-z0-9-]+)+)(?:=.*)?");
   private static final Pattern FILE_NAME =
-      Pattern.compile(".*\\.(?:log|md|properties|json|xml|yml|txt|sh|java|new|swap|copy)");
+      Pattern.compile(".*\\.(?:log|avsc|md|properties|json|xml|yml|txt|sh|java|new|swap|copy)");
   private static final Pattern METRIC = Pattern.compile("\\bdure_[a-z0-9_]*[a-z0-9]\\b");
   private static final Pattern CLASS =
       Pattern.compile("((?:[a-z][a-z0-9]*\\.)*[A-Z]\\w*[a-z]\\w*(?:\\.\\w+)*)(?:\\(.*\\))?");

@@ -28,6 +28,7 @@ import io.dure.cli.queue.QueueCommand;
 import io.dure.cli.records.ConsumeCommand;
 import io.dure.cli.records.PerfCommand;
 import io.dure.cli.records.ProduceCommand;
+import io.dure.cli.schema.SchemaCommand;
 import io.dure.cli.security.AclCommand;
 import io.dure.cli.security.AuditCommand;
 import io.dure.cli.security.CaCommand;
@@ -71,6 +72,7 @@ public final class DureCommand {
     add("Write and read", "topic", TopicCommand.class);
     add("Write and read", "produce", ProduceCommand.class);
     add("Write and read", "consume", ConsumeCommand.class);
+    add("Write and read", "schema", SchemaCommand.class);
     add("Write and read", "group", GroupCommand.class);
     add("Write and read", "queue", QueueCommand.class);
     add("Write and read", "transaction", TransactionCommand.class);
@@ -133,7 +135,7 @@ public final class DureCommand {
       Stream.concat(message.lines(), SelectionHint.after(message).stream())
           .map(PrintableText::escape)
           .forEach(errors::println);
-      return 1;
+      return command.getCommandSpec().exitCodeOnExecutionException();
     });
     if (args.length == 0) {
       line.usage(System.out);

@@ -17,6 +17,7 @@ import io.dure.console.node.LagProblems;
 import io.dure.console.node.LocalNode;
 import io.dure.console.records.NodeRecords;
 import io.dure.console.records.RecordEditor;
+import io.dure.console.records.UserDecoders;
 import io.dure.http.ConsoleSettings;
 import io.dure.http.HttpGateway;
 import io.dure.http.HttpListener;
@@ -61,8 +62,9 @@ public final class Console implements AutoCloseable {
     this.history = new History(nodeView);
     this.lag = new GroupLag(nodeView, clients.clientOf(Optional.empty()));
     this.doctor = new Doctor(nodeView, this::lagProblems, Thread::startVirtualThread);
-    this.editor = new RecordEditor(records.decoder());
-    this.consoleRpcHandler = new ConsoleRpcHandler(nodeView, records, history);
+    var decoders = new UserDecoders(records.decoder(), clients);
+    this.editor = new RecordEditor(decoders);
+    this.consoleRpcHandler = new ConsoleRpcHandler(nodeView, records.reader(), decoders, history);
   }
 
   /** Applies a newer committed image. Images must be passed in order, from one thread at a time. */

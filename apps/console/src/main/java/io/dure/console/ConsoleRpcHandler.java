@@ -5,8 +5,8 @@ import io.dure.console.api.ClientApi;
 import io.dure.console.node.History;
 import io.dure.console.node.LocalNode;
 import io.dure.console.records.LocalRecordReader;
-import io.dure.console.records.NodeRecords;
 import io.dure.console.records.RecordSearch;
+import io.dure.console.records.UserDecoders;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.ConsoleRequest;
@@ -36,15 +36,18 @@ final class ConsoleRpcHandler {
   private final LocalNode nodeView;
   private final LocalRecordReader reader;
   private final RecordSearch search;
+  private final UserDecoders decoders;
   private final History history;
 
   /** Empty while this broker is not serving pages. */
   private volatile Optional<Link.Response> link = Optional.empty();
 
-  ConsoleRpcHandler(LocalNode nodeView, NodeRecords records, History history) {
+  ConsoleRpcHandler(
+      LocalNode nodeView, LocalRecordReader reader, UserDecoders decoders, History history) {
     this.nodeView = nodeView;
-    this.reader = records.reader();
-    this.search = new RecordSearch(records);
+    this.reader = reader;
+    this.decoders = decoders;
+    this.search = new RecordSearch(reader);
     this.history = history;
   }
 
@@ -66,9 +69,11 @@ final class ConsoleRpcHandler {
           case Messages it -> id(it.partition()).flatMap(id -> search.messages(id, it));
           case Search it ->
               topic(it.page().topic())
-                  .flatMap(topic -> search.page(topic.id(), it.page(), it.conditions()));
+                  .flatMap(topic ->
+                      search.page(topic.id(), it.page(), it.conditions(), decoders.of(it.user())));
           case Content it -> id(it.partition()).flatMap(id -> search.content(id, it.offset()));
-          case OneRecord it -> id(it.partition()).flatMap(id -> search.one(id, it));
+          case OneRecord it ->
+              id(it.partition()).flatMap(id -> search.one(id, it, decoders.of(it.user())));
           case Backlogs it -> Optional.of(backlogs(it.offsets()));
           case Sizes it -> Optional.of(sizes(it.partitions()));
           case Denials _ -> Optional.of(new Denials.Response(nodeView.denials()));

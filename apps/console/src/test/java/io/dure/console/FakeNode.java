@@ -16,6 +16,7 @@ import io.dure.console.node.LocalNode;
 import io.dure.console.node.NodeMetrics;
 import io.dure.console.records.LocalRecordReader;
 import io.dure.console.records.NodeRecords;
+import io.dure.console.records.UserDecoders;
 import io.dure.http.login.ConsoleUser;
 import io.dure.memory.Budget;
 import io.dure.memory.MemoryBudget;
@@ -155,7 +156,8 @@ public final class FakeNode
   public volatile Optional<Console> otherConsole = Optional.empty();
 
   private final ConsoleRpcHandler consoleRpcHandler =
-      new ConsoleRpcHandler(this, this, new History(this));
+      new ConsoleRpcHandler(
+          this, this, new UserDecoders(SchemaDecoder.NONE, this), new History(this));
   private long offset;
 
   public static PartitionId partition(String topic, int index) {

@@ -486,6 +486,7 @@ final class Server {
       security.start(
           nodes,
           identity.address(),
+          registry.url(),
           () -> initialResources.create(nodes, identity.node(), () -> post(this::announce)));
     }
   }

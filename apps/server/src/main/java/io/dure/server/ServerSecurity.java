@@ -152,7 +152,8 @@ public final class ServerSecurity {
    * @param own the address at which clients reach this node
    * @param onAdminReady called once, on any thread
    */
-  void start(NodeClient client, Endpoint own, Runnable onAdminReady) throws ConfigException {
+  void start(NodeClient client, Endpoint own, Optional<String> registryUrl, Runnable onAdminReady)
+      throws ConfigException {
     if (security.isEmpty()) {
       onAdminReady.run();
       return;
@@ -164,7 +165,7 @@ public final class ServerSecurity {
     SecurityMaintenance.start(
         security.get(),
         this::ownHosts,
-        new AdminAccount(client, cluster.orElseThrow(), bootstrap),
+        new AdminAccount(client, cluster.orElseThrow(), bootstrap, registryUrl),
         tokens.orElseThrow(),
         onAdminReady);
   }

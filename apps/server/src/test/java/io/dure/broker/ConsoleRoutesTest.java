@@ -113,6 +113,8 @@ class ConsoleRoutesTest {
         sample("GET topic/summary" + OF_TOPIC),
         sample("GET topic/rates" + OF_TOPIC),
         sample("GET topic/truncate" + OF_PARTITION + "&to=latest"),
+        sample("GET topic/schemas" + OF_TOPIC),
+        sample("GET schema?subject=" + TOPIC + "-value&version=1"),
         sample("GET deleted"),
         sample("GET groups"),
         sample(GROUP_PAGE),
@@ -337,9 +339,9 @@ class ConsoleRoutesTest {
     List<Object> before = scene.state();
     scene.assertOffered(sample, true);
 
-    // The fixture has no mirror.
+    // The fixture has no mirror and no schema.
     assertThat(scene.send(sample.request()))
-        .startsWith(sample.route().equals("GET mirror") ? "404" : "200");
+        .startsWith(sample.route().matches("GET (mirror|schema)") ? "404" : "200");
 
     assertThat(scene.state().equals(before)).isEqualTo(sample.request().startsWith("GET"));
     assertThat(scene.console.broker.audited)

@@ -74,9 +74,6 @@ public record RegistryClient(Function<RegistryRequest<RegistryResponse>, Registr
 
   /** Returns why a registration would reject the schema as incompatible; empty if it would not. */
   public List<String> check(String subject, RegistrySchema schema) {
-    if (equalVersion(subject, schema).isPresent()) {
-      return List.of();
-    }
     var query = new RegistryQuery.TestSchema(subject, Optional.empty(), schema, false);
     return read(query, RegistryResponse.Verdict.class).problems();
   }
@@ -112,7 +109,7 @@ public record RegistryClient(Function<RegistryRequest<RegistryResponse>, Registr
         : Optional.of(expect(response, type));
   }
 
-  private <R extends RegistryResponse> R read(RegistryQuery query, Class<R> type) {
+  <R extends RegistryResponse> R read(RegistryQuery query, Class<R> type) {
     return send(new RegistryRequest.ReadRegistry(query), type);
   }
 

@@ -8,7 +8,6 @@ import io.dure.schema.SchemaDecoder.Interpreted;
 import io.dure.schema.SchemaDecoder.Mismatched;
 import io.dure.schema.SchemaDecoder.Plain;
 import io.dure.schema.SchemaDecoder.Undecodable;
-import io.dure.schema.SchemaId;
 import io.dure.schema.SchemaId.HeaderLookup;
 import io.dure.schema.SchemaId.RecordPart;
 import io.dure.search.Verdict.Reason;
@@ -48,7 +47,7 @@ public final class RecordData {
     text = stored;
     if (stored != null && type.isEmpty()) {
       schema = byFormat.apply(stored).orElseGet(() -> decoder.decode(part, stored, headers));
-      examine(part, stored, headers, decoder);
+      examine(stored);
     } else if (stored != null && type.get() != DataType.STRING) {
       format(stored, type.get());
     }
@@ -67,15 +66,15 @@ public final class RecordData {
     }
   }
 
-  private void examine(RecordPart part, byte[] data, HeaderLookup headers, SchemaDecoder decoder) {
+  private void examine(byte[] data) {
     switch (schema) {
       case Decoded decoded -> text = decoded.text().getBytes(UTF_8);
       case Interpreted interpreted -> text = interpreted.json().getBytes(UTF_8);
       case Mismatched(String reason) -> obstacle = new Unexamined(Reason.WRONG_TYPE, reason);
       case Undecodable(int id, String reason) ->
           obstacle = new Unexamined(Reason.UNDECODABLE, "schema " + id + ": " + reason);
-      case Plain _ -> {
-        if (decoder.equals(SchemaDecoder.NONE) && SchemaId.of(part, data, headers).isPresent()) {
+      case Plain(boolean hasUnknownId) -> {
+        if (hasUnknownId) {
           obstacle = new Unexamined(Reason.NO_REGISTRY, "");
         } else if (data.length <= 16 && Integer.bitCount(data.length) == 1 && !isText(data)) {
           // Numbers and UUIDs have these lengths.

@@ -76,8 +76,8 @@ public final class NodeKeys {
   public static final Setting<String> SCHEMA_REGISTRY_URL =
       KEYS.node("schema.registry.url", PASSWORD)
           .text(
-              "A comma-separated list of the URLs of a schema registry. If set, the console shows"
-                  + " and searches Avro, Protobuf and JSON Schema records as decoded text. The value"
+              "A comma-separated list of the URLs of a schema registry. If set, the console decodes"
+                  + " records with it instead of the built-in registry. The value"
                   + " is never shown, because a URL can contain a password.");
   public static final Setting<String> SCHEMA_REGISTRY_USER_INFO =
       KEYS.node("schema.registry.basic.auth.user.info", PASSWORD)

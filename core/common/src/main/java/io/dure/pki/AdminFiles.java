@@ -16,8 +16,10 @@ import java.util.stream.Stream;
  *
  * @param bootstrap the bootstrap servers, as a comma-separated list of HOST:PORT
  * @param caCertificate the certificate of the cluster's CA, as PEM text
+ * @param registry the URL of this node's schema registry
  */
-public record AdminFiles(String bootstrap, String password, String caCertificate) {
+public record AdminFiles(
+    String bootstrap, String password, String caCertificate, Optional<String> registry) {
   public static final String DIRECTORY = "client";
   public static final String PROPERTIES = "admin.properties";
   public static final String ADMIN = "admin";
@@ -39,7 +41,8 @@ public record AdminFiles(String bootstrap, String password, String caCertificate
             password,
             Optional.of(caCertificate),
             true,
-            true);
+            true,
+            registry);
     PrivateFiles.createDirectory(directory);
     PrivateFiles.write(directory.resolve("ca.pem"), caCertificate);
     PrivateFiles.write(directory.resolve("admin.env"), login.environment(certificate));

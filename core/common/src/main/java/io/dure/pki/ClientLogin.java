@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
  * @param trusted the trusted certificates, as PEM text; empty to use the JVM's default trust store
  * @param checksHost whether the broker's certificate must match the host name
  * @param supportsPlain whether the listener also supports the PLAIN mechanism
+ * @param registry the comma-separated URLs of the built-in schema registry, if a broker serves it
  */
 public record ClientLogin(
     String bootstrap,
@@ -26,7 +27,38 @@ public record ClientLogin(
     String password,
     Optional<String> trusted,
     boolean checksHost,
-    boolean supportsPlain) {
+    boolean supportsPlain,
+    Optional<String> registry) {
+  /** The prefix of the settings of Confluent's serializers. */
+  static final String REGISTRY = "schema.registry.";
+
+  public ClientLogin {
+    // HTTP's Basic scheme cannot represent such a name.
+    registry = registry.filter(_ -> !user.contains(":"));
+  }
+
+  /** Creates a login without a registry. */
+  public ClientLogin(
+      String bootstrap,
+      String protocol,
+      String mechanism,
+      String user,
+      String password,
+      Optional<String> trusted,
+      boolean checksHost,
+      boolean supportsPlain) {
+    this(
+        bootstrap,
+        protocol,
+        mechanism,
+        user,
+        password,
+        trusted,
+        checksHost,
+        supportsPlain,
+        Optional.empty());
+  }
+
   public boolean isTls() {
     return protocol.endsWith("SSL");
   }
@@ -40,17 +72,35 @@ public record ClientLogin(
     Map<String, String> login = new LinkedHashMap<>(Map.of("username", user));
     login.put("password", password);
     settings.put(JaasEntry.KEY, new JaasEntry(JaasEntry.moduleOf(mechanism), login).text());
-    trusted.ifPresent(pem -> {
-      settings.put("ssl.truststore.type", "PEM");
-      settings.put(ClientTrust.KEY, pem.strip());
+    putTls(settings, "");
+    registry.ifPresent(urls -> {
+      settings.put(REGISTRY + "url", urls);
+      // While the two are equal, Dure's commands read schemas through the brokers' port.
+      settings.put(REGISTRY + "builtin.url", urls);
+      settings.put("basic.auth.credentials.source", "USER_INFO");
+      settings.put("basic.auth.user.info", user + ":" + password);
     });
-    if (isTls() && !checksHost) {
-      settings.put("ssl.endpoint.identification.algorithm", "");
+    if (hasHttpsRegistry()) {
+      putTls(settings, REGISTRY);
     }
     return "# Anyone who can read this file can authenticate as %s.%n".formatted(escaped(user))
         + settings.entrySet().stream()
             .map(each -> each.getKey() + "=" + escaped(each.getValue()) + "\n")
             .collect(Collectors.joining());
+  }
+
+  private boolean hasHttpsRegistry() {
+    return registry.filter(urls -> urls.contains("https:")).isPresent();
+  }
+
+  private void putTls(Map<String, String> settings, String prefix) {
+    trusted.ifPresent(pem -> {
+      settings.put(prefix + "ssl.truststore.type", "PEM");
+      settings.put(prefix + ClientTrust.KEY, pem.strip());
+    });
+    if (isTls() && !checksHost) {
+      settings.put(prefix + "ssl.endpoint.identification.algorithm", "");
+    }
   }
 
   /**
@@ -60,19 +110,27 @@ public record ClientLogin(
    */
   public String environment(Path certificates) {
     Map<String, String> settings = new LinkedHashMap<>();
-    settings.put("BOOTSTRAP_SERVERS", bootstrap);
-    settings.put("SECURITY_PROTOCOL", protocol);
-    settings.put("SASL_MECHANISM", mechanism);
-    settings.put("SASL_USERNAME", user);
-    settings.put("SASL_PASSWORD", password);
+    settings.put("KAFKA_BOOTSTRAP_SERVERS", bootstrap);
+    settings.put("KAFKA_SECURITY_PROTOCOL", protocol);
+    settings.put("KAFKA_SASL_MECHANISM", mechanism);
+    settings.put("KAFKA_SASL_USERNAME", user);
+    settings.put("KAFKA_SASL_PASSWORD", password);
     if (trusted.isPresent()) {
-      settings.put("SSL_CA_LOCATION", certificates.toAbsolutePath().normalize().toString());
+      settings.put("KAFKA_SSL_CA_LOCATION", certificates.toAbsolutePath().normalize().toString());
     }
     if (isTls() && !checksHost) {
-      settings.put("SSL_ENDPOINT_IDENTIFICATION_ALGORITHM", "none");
+      settings.put("KAFKA_SSL_ENDPOINT_IDENTIFICATION_ALGORITHM", "none");
+    }
+    registry.ifPresent(urls -> {
+      settings.put("SCHEMA_REGISTRY_URL", urls);
+      settings.put("SCHEMA_REGISTRY_BASIC_AUTH_USER_INFO", user + ":" + password);
+    });
+    if (hasHttpsRegistry() && trusted.isPresent()) {
+      settings.put(
+          "SCHEMA_REGISTRY_SSL_CA_LOCATION", certificates.toAbsolutePath().normalize().toString());
     }
     return settings.entrySet().stream()
-        .map(each -> "KAFKA_" + each.getKey() + "=" + forShell(each.getValue()) + "\n")
+        .map(each -> each.getKey() + "=" + forShell(each.getValue()) + "\n")
         .collect(Collectors.joining());
   }
 

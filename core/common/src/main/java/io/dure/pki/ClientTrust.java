@@ -14,10 +14,6 @@ public final class ClientTrust {
   /** The Kafka client setting that contains certificates inline. */
   static final String KEY = "ssl.truststore.certificates";
 
-  /** Matches the start of that setting in a properties file. */
-  private static final Pattern SETTING =
-      Pattern.compile("(?m)^[ \\t]*ssl\\.truststore\\.certificates[ \\t]*[=:]");
-
   private ClientTrust() {}
 
   /**
@@ -28,20 +24,34 @@ public final class ClientTrust {
    * @param certificates the certificates of the cluster's CAs, as PEM text
    */
   public static Optional<String> renew(String text, String certificates) {
-    Matcher setting = SETTING.matcher(text);
-    if (setting.find()) {
-      int end = endOfSetting(text, setting.start());
-      String renewed = certificates + others(valueOf(text.substring(setting.start(), end)));
-      return Optional.of(
-          text.substring(0, setting.start())
-              + KEY
-              + "="
-              + ClientLogin.escaped(renewed.strip())
-              + text.substring(end));
+    Optional<String> renewed = renew(text, KEY, certificates);
+    if (renewed.isPresent()) {
+      return renew(renewed.get(), ClientLogin.REGISTRY + KEY, certificates).or(() -> renewed);
     }
     return text.stripLeading().startsWith("-----BEGIN CERTIFICATE-----")
         ? Optional.of(certificates + others(text))
         : Optional.empty();
+  }
+
+  private static Optional<String> renew(String text, String key, String certificates) {
+    Matcher setting =
+        Pattern.compile("(?m)^[ \\t]*" + Pattern.quote(key) + "[ \\t]*[=:]").matcher(text);
+    if (!setting.find()) {
+      return Optional.empty();
+    }
+    int end = endOfSetting(text, setting.start());
+    String old = valueOf(text.substring(setting.start(), end), key);
+    String others = others(old);
+    if (!key.equals(KEY)
+        && Pem.readAll(old, Pem.CERTIFICATE).stream().noneMatch(ClientTrust::isClusterCa)) {
+      return Optional.empty(); // the certificates of another registry
+    }
+    return Optional.of(
+        text.substring(0, setting.start())
+            + key
+            + "="
+            + ClientLogin.escaped((certificates + others).strip())
+            + text.substring(end));
   }
 
   /**
@@ -55,14 +65,14 @@ public final class ClientTrust {
     return end < 0 ? text.length() : end;
   }
 
-  private static String valueOf(String setting) {
+  private static String valueOf(String setting, String key) {
     var properties = new Properties();
     try {
       properties.load(new StringReader(setting));
     } catch (IOException e) {
       throw new IllegalStateException("cannot read properties from a string", e);
     }
-    return properties.getProperty(KEY, "");
+    return properties.getProperty(key, "");
   }
 
   /** Returns the certificates that do not belong to a Dure cluster CA. */

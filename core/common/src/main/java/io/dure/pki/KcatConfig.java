@@ -37,6 +37,13 @@ public final class KcatConfig {
     }
     var text = new StringBuilder("# Anyone who can read this file can authenticate as its user.\n");
     settings.forEach((key, value) -> text.append(line(key, value)).append('\n'));
+    // A build of kcat without Avro rejects a file that has a setting of the registry.
+    login
+        .registry()
+        .ifPresent(urls ->
+            text.append("# To decode Avro, add -s value=avro -r ")
+                .append(urls.replaceFirst(",.*", "").replace("://", "://USER:PASSWORD@"))
+                .append('\n'));
     return text.toString();
   }
 

@@ -24,7 +24,8 @@ class AdminFilesTest {
   @Test
   void kafkaClientReadsPasswordAndCertificateFromOneFile() throws Exception {
     ClusterCa ca = ClusterCa.create(Instant.now());
-    new AdminFiles("10.0.0.1:9092", "s3cret", ca.certificatePem()).write(data, data);
+    new AdminFiles("10.0.0.1:9092", "s3cret", ca.certificatePem(), Optional.empty())
+        .write(data, data);
 
     var properties = new Properties();
     try (InputStream in = Files.newInputStream(data.resolve("client/admin.properties"))) {
@@ -51,7 +52,7 @@ class AdminFilesTest {
     String password = "a\"; password=\"b\\c 안";
     assertThat(AdminFiles.password(data)).isEmpty();
 
-    new AdminFiles("10.0.0.1:9092", password, "PEM").write(data, data);
+    new AdminFiles("10.0.0.1:9092", password, "PEM", Optional.empty()).write(data, data);
 
     assertThat(AdminFiles.password(data)).contains(password);
   }
@@ -60,7 +61,8 @@ class AdminFilesTest {
   void filesTrustBothCasDuringRotation() throws Exception {
     ClusterCa first = ClusterCa.create(Instant.now());
     var both = new TrustedCas(first, Optional.of(ClusterCa.create(Instant.now())));
-    new AdminFiles("10.0.0.1:9092", "s3cret", first.certificatePem()).write(data, data);
+    new AdminFiles("10.0.0.1:9092", "s3cret", first.certificatePem(), Optional.empty())
+        .write(data, data);
 
     AdminFiles.trust(data, both.certificatePem());
 
@@ -80,7 +82,8 @@ class AdminFilesTest {
   @Test
   void envFileCanBeSourcedByShell() throws Exception {
     Path directory = Files.createDirectory(data.resolve("my data's"));
-    new AdminFiles("10.0.0.1:9092", "s3cret", "the certificate").write(directory, directory);
+    new AdminFiles("10.0.0.1:9092", "s3cret", "the certificate", Optional.empty())
+        .write(directory, directory);
 
     Process shell =
         new ProcessBuilder(

@@ -39,7 +39,8 @@ class ClientTrustTest {
                     "it's \\ \"new\"",
                     Optional.of(before),
                     false,
-                    false)
+                    false,
+                    Optional.of("https://127.0.0.1:8081"))
                 .properties()
             + "client.id=mine\n";
 
@@ -47,6 +48,7 @@ class ClientTrustTest {
 
     Properties expected = read(file);
     expected.setProperty(ClientTrust.KEY, after.strip());
+    expected.setProperty("schema.registry.ssl.truststore.certificates", after.strip());
     assertThat(changed).isEqualTo(expected);
   }
 
@@ -59,6 +61,14 @@ class ClientTrustTest {
                 .getEncoded());
 
     assertThat(ClientTrust.renew(before + foreign, after)).contains(after + foreign);
+  }
+
+  @Test
+  void certificatesOfAnotherRegistryAreNotChanged() {
+    String other = "schema.registry.ssl.truststore.certificates=${file:ca.properties:pem}\n";
+
+    assertThat(ClientTrust.renew(ClientTrust.KEY + "=\n" + other, after).orElseThrow())
+        .endsWith(other);
   }
 
   @Test

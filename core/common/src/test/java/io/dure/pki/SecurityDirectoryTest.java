@@ -125,7 +125,8 @@ class SecurityDirectoryTest {
   void filesAreAccessibleOnlyToOwner() throws Exception {
     directory.renew(HOSTS, NOW);
     directory.storeAdminPassword(RandomPassword.create());
-    new AdminFiles("127.0.0.1:9092", "secret", directory.readCas().certificatePem())
+    new AdminFiles(
+            "127.0.0.1:9092", "secret", directory.readCas().certificatePem(), Optional.empty())
         .write(data, data);
 
     assertThat(permissions(data.resolve("security")))

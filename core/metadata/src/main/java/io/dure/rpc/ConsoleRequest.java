@@ -18,6 +18,9 @@ public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
 
   record TopicPartition(String topic, int partition) {}
 
+  /** The user with whose permissions a leader reads schemas, and that user's IP address. */
+  record User(String principal, String host) {}
+
   /** The position at which to start reading a partition. */
   sealed interface From {
     @Id(1)
@@ -89,7 +92,12 @@ public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
 
   /** Requests one record from its leader, without the first {@code skip} bytes of key and value. */
   @Id(205)
-  record OneRecord(TopicPartition partition, long offset, int skip, @Tag(0) Optional<Types> types)
+  record OneRecord(
+      TopicPartition partition,
+      long offset,
+      int skip,
+      @Tag(0) Optional<Types> types,
+      @Tag(1) Optional<User> user)
       implements ConsoleRequest<OneRecord.Response> {
     /** Empty if the partition has no record at the offset. */
     public record Response(Optional<Rendered> record) {}
@@ -140,7 +148,8 @@ public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
 
   /** Requests the records of a page that meet the conditions. */
   @Id(220)
-  record Search(Records page, Conditions conditions) implements ConsoleRequest<Search.Response> {
+  record Search(Records page, Conditions conditions, @Tag(0) Optional<User> user)
+      implements ConsoleRequest<Search.Response> {
     /**
      * @param parts omits the partitions that the node cannot currently read
      * @param decodeError why some values were searched as stored instead of as decoded text

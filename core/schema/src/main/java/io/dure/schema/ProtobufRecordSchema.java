@@ -136,8 +136,8 @@ final class ProtobufRecordSchema implements RecordSchema {
   }
 
   /**
-   * Finds the message type. Confluent's serializers write its path after the schema ID. Apicurio's
-   * write its name there, as a message with one string, or into headers.
+   * Finds the message type. Confluent's serializers write its path after the schema ID or the GUID.
+   * Apicurio's write its name there, as a message with one string, or into headers.
    */
   private Body body(Payload payload) throws IOException, DecodingException {
     byte[] data = payload.data();
@@ -152,6 +152,12 @@ final class ProtobufRecordSchema implements RecordSchema {
     if (at == SchemaId.SHORT_PREFIX) {
       var input = CodedInputStream.newInstance(data, at, payload.length());
       return new Body(messageType(input), at + input.getTotalBytesRead());
+    }
+    byte[] guid = payload.headers().last(payload.part().guidHeader);
+    if (guid != null && guid.length > SchemaId.GUID_PREFIX) {
+      int pathBytes = guid.length - SchemaId.GUID_PREFIX;
+      return new Body(
+          messageType(CodedInputStream.newInstance(guid, SchemaId.GUID_PREFIX, pathBytes)), at);
     }
     String javaClass = payload.header(payload.part().header("msgType"));
     // The key and the value use one header for the name, and the value's comes last.

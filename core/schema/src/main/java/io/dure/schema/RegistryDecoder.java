@@ -9,15 +9,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes records with the schemas of a registry that has Confluent's REST API. It fetches one
- * schema at a time; records with cached schemas do not wait for that. Thread-safe.
+ * Decodes records with the schemas of the built-in registry, or of one that has Confluent's REST
+ * API. It fetches one schema at a time; records with cached schemas do not wait for that.
+ *
+ * <p>The built-in registry is used without being configured, so data whose ID it does not have is
+ * plain. Thread-safe.
  */
 public final class RegistryDecoder implements SchemaDecoder {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /** Empty if the endpoints are used. */
+  private final Optional<BuiltInRegistry> builtIn;
 
   private final List<RegistryEndpoint> endpoints;
 
@@ -38,6 +45,7 @@ public final class RegistryDecoder implements SchemaDecoder {
   }
 
   RegistryDecoder(RegistrySettings settings, Duration timeout, LongSupplier clockNs) {
+    this.builtIn = Optional.empty();
     this.endpoints =
         Arrays.stream(settings.urls().split(",", -1))
             .map(url -> new RegistryEndpoint(url.strip(), settings))
@@ -45,6 +53,25 @@ public final class RegistryDecoder implements SchemaDecoder {
     this.hint = settings.warning().map(warning -> " (" + warning + ")").orElse("");
     this.timeout = timeout;
     this.cache = new SchemaCache(clockNs);
+  }
+
+  /** Creates a decoder without sending a request or loading a library. */
+  public RegistryDecoder(BuiltInRegistry registry) {
+    this(registry, new SchemaCache(System::nanoTime));
+  }
+
+  RegistryDecoder(BuiltInRegistry registry, SchemaCache cache) {
+    this.builtIn = Optional.of(registry);
+    this.endpoints = List.of();
+    this.hint = "";
+    this.timeout = TIMEOUT;
+    this.cache = cache;
+  }
+
+  /** Returns a factory of decoders for several users, whose caches have one limit together. */
+  public static Function<BuiltInRegistry, RegistryDecoder> sharingLimits() {
+    var first = new SchemaCache(System::nanoTime);
+    return registry -> new RegistryDecoder(registry, first.sibling());
   }
 
   @Override
@@ -55,40 +82,52 @@ public final class RegistryDecoder implements SchemaDecoder {
       return new Plain();
     }
     SchemaId id = schemaId.get();
+    var plain = new Plain(builtIn.isPresent());
+    if (builtIn.isPresent() && !id.isConfluent()) {
+      return plain;
+    }
     boolean mayBeNumber = id.mayBeNumber(data.length);
     SchemaCache.Entry entry;
     try {
-      entry = entry(id);
+      // Binary keys must not suppress the lookup of a real schema, whose data would then be plain.
+      entry = entry(id, builtIn.isEmpty() || id.isDoubtful(data.length));
     } catch (DecodingException e) {
-      return mayBeNumber && e instanceof DecodingException.NotRegistered
-          ? new Plain()
-          : new Undecodable(id.number(), e.reason());
+      return (mayBeNumber || builtIn.isPresent()) && e instanceof DecodingException.NotRegistered
+          ? plain
+          : new Undecodable(
+              id.number(), e.reason() + id.guid().map(it -> " (GUID " + it + ")").orElse(""));
     }
     String reason;
     try {
       var output = new JsonOutput(data.length, maxHeapBytes);
       entry.schema().decode(new Payload(part, data, id.prefixBytes(), headers), output);
-      return new Decoded(id.number(), entry.format(), output.finish());
+      return new Decoded(entry.id(), entry.format(), output.finish());
     } catch (DecodingException e) {
       reason = e.reason();
     } catch (IOException | RuntimeException malformed) {
       // The libraries report some malformed data with unchecked exceptions.
       reason = DecodingException.of("the data does not match the schema", malformed).reason();
     }
-    return mayBeNumber ? new Plain() : new Undecodable(id.number(), reason);
+    return mayBeNumber ? plain : new Undecodable(entry.id(), reason);
   }
 
   /** Returns the schema ID of the latest version of a subject. */
   int latest(String subject) throws IOException, DecodingException {
-    return SchemaFetch.fetch(endpoints, timeout, fetch -> fetch.latest(subject));
+    return builtIn.isEmpty()
+        ? SchemaFetch.fetch(endpoints, timeout, fetch -> fetch.latest(subject))
+        : builtIn.get().latest(subject).orElseThrow(() -> missing("subject"));
   }
 
   SchemaCache.Entry entry(SchemaId id) throws DecodingException {
-    Optional<SchemaCache.Entry> cached = cache.get(id);
-    return cached.isPresent() ? cached.get() : fetchInTurn(id);
+    return entry(id, builtIn.isEmpty());
   }
 
-  private SchemaCache.Entry fetchInTurn(SchemaId id) throws DecodingException {
+  private SchemaCache.Entry entry(SchemaId id, boolean isLimited) throws DecodingException {
+    Optional<SchemaCache.Entry> cached = cache.get(id, isLimited);
+    return cached.isPresent() ? cached.get() : fetchInTurn(id, isLimited);
+  }
+
+  private SchemaCache.Entry fetchInTurn(SchemaId id, boolean isLimited) throws DecodingException {
     try {
       if (!fetching.tryLock(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
         throw new DecodingException("the schema registry did not respond in time");
@@ -98,7 +137,7 @@ public final class RegistryDecoder implements SchemaDecoder {
       throw new DecodingException("the request to the schema registry was interrupted");
     }
     try {
-      Optional<SchemaCache.Entry> cached = cache.get(id);
+      Optional<SchemaCache.Entry> cached = cache.get(id, isLimited);
       return cached.isPresent() ? cached.get() : fetch(id);
     } finally {
       fetching.unlock();
@@ -107,8 +146,10 @@ public final class RegistryDecoder implements SchemaDecoder {
 
   private SchemaCache.Entry fetch(SchemaId id) throws DecodingException {
     try {
-      SchemaSource source = SchemaFetch.fetch(endpoints, timeout, fetch -> fetch.schema(id));
-      var entry = new SchemaCache.Entry(source.format(), source.parse(), source.chars());
+      SchemaCache.Entry entry =
+          builtIn.isPresent()
+              ? entryOf(builtIn.get().schema(id))
+              : SchemaFetch.fetch(endpoints, timeout, fetch -> fetch.schema(id));
       cache.put(id, entry);
       return entry;
     } catch (DecodingException e) {
@@ -125,5 +166,25 @@ public final class RegistryDecoder implements SchemaDecoder {
       }
       throw failure;
     }
+  }
+
+  private SchemaCache.Entry entryOf(BuiltInRegistry.Lookup lookup)
+      throws IOException, DecodingException {
+    return switch (lookup) {
+      case BuiltInRegistry.Found it ->
+          SchemaCache.Entry.of(it.id(), new SchemaSource(it.format(), it.text(), it.references()));
+      case BuiltInRegistry.Failed it when it.affectsAll() -> throw new IOException(it.reason());
+      case BuiltInRegistry.Failed it -> throw new DecodingException(it.reason());
+      case BuiltInRegistry.Missing(boolean affectsAll) -> {
+        if (affectsAll) {
+          cache.putOutage(missing("schema"));
+        }
+        throw missing("schema");
+      }
+    };
+  }
+
+  private static DecodingException missing(String what) {
+    return new DecodingException.NotRegistered("the cluster's registry does not have this " + what);
   }
 }

@@ -19,6 +19,10 @@ public record RegistrySettings(
     String urls, Optional<String> userInfo, Optional<ClientTls> tls, List<String> unsupported) {
   public static final String PREFIX = "schema.registry.";
   public static final String URL = PREFIX + "url";
+
+  /** In a generated client file, the value of {@link #URL} that denotes the built-in registry. */
+  public static final String BUILT_IN_URL = PREFIX + "builtin.url";
+
   private static final String CREDENTIALS_SOURCE = "basic.auth.credentials.source";
 
   /**
@@ -38,6 +42,7 @@ public record RegistrySettings(
     own.entrySet()
         .removeIf(it -> it.getValue().isEmpty() && !it.getKey().equals(ClientTls.IDENTIFICATION));
     String urls = Optional.ofNullable(own.remove("url")).orElse("");
+    own.remove(BUILT_IN_URL.substring(PREFIX.length()));
     Optional<String> userInfo = Optional.ofNullable(own.remove("basic.auth.user.info"));
     if (own.getOrDefault(CREDENTIALS_SOURCE, "").matches("(?i)URL|USER_INFO")) {
       own.remove(CREDENTIALS_SOURCE); // both are always used

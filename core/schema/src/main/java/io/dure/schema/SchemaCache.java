@@ -2,14 +2,13 @@ package io.dure.schema;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.LongSupplier;
 
 /**
  * The most recently used schemas, and recent failures. The schema of an ID never changes, so only
- * failures expire. Thread-safe.
+ * failures expire. The caches of several users share their limits, but no entry. Thread-safe.
  */
 final class SchemaCache {
   static final int MAX_SCHEMAS = 256;
@@ -20,30 +19,64 @@ final class SchemaCache {
   static final Duration FAILURE_LIFETIME = Duration.ofSeconds(5);
   private static final long MAX_CHARS = 8L << 20;
 
-  /** A parsed schema with its format and the size of its source. */
-  record Entry(String format, RecordSchema schema, long chars) {}
+  /** A parsed schema with its ID, its format and the size of its source. */
+  record Entry(int id, String format, RecordSchema schema, long chars) {
+    static Entry of(int id, SchemaSource source) throws DecodingException {
+      return new Entry(id, source.format(), source.parse(), source.chars());
+    }
+  }
 
   private record Failure(DecodingException cause, long atNs) {}
 
+  private record Key(SchemaCache owner, SchemaId id) {}
+
+  /** The schemas of the caches that share their limits. */
+  private static final class Schemas {
+    private final SequencedMap<Key, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+    private long chars;
+
+    synchronized Optional<Entry> get(Key key) {
+      return Optional.ofNullable(entries.get(key));
+    }
+
+    synchronized void put(Key key, Entry entry) {
+      entries.put(key, entry);
+      chars += entry.chars();
+      while (entries.size() > MAX_SCHEMAS || chars > MAX_CHARS) {
+        chars -= entries.pollFirstEntry().getValue().chars();
+      }
+    }
+  }
+
   private final LongSupplier clockNs;
-  private final SequencedMap<SchemaId, Entry> schemas = new LinkedHashMap<>(16, 0.75f, true);
-  private final Map<SchemaId, Failure> failures = new LinkedHashMap<>();
+  private final Schemas schemas;
+  private final SequencedMap<SchemaId, Failure> failures = new LinkedHashMap<>();
   private Optional<Failure> outage = Optional.empty();
-  private long chars;
 
   SchemaCache(LongSupplier clockNs) {
+    this(clockNs, new Schemas());
+  }
+
+  private SchemaCache(LongSupplier clockNs, Schemas schemas) {
     this.clockNs = clockNs;
+    this.schemas = schemas;
+  }
+
+  /** Returns an empty cache that shares the limits of this one. */
+  SchemaCache sibling() {
+    return new SchemaCache(clockNs, schemas);
   }
 
   /**
    * Returns the schema, or empty if it should be fetched.
    *
+   * @param isLimited whether {@link #MAX_FAILURES} applies to the request
    * @throws DecodingException if a recent failure rules out another request
    */
-  synchronized Optional<Entry> get(SchemaId id) throws DecodingException {
-    Entry entry = schemas.get(id);
-    if (entry != null) {
-      return Optional.of(entry);
+  synchronized Optional<Entry> get(SchemaId id, boolean isLimited) throws DecodingException {
+    Optional<Entry> entry = schemas.get(new Key(this, id));
+    if (entry.isPresent()) {
+      return entry;
     }
     failures.values().removeIf(this::isExpired);
     outage = outage.filter(failure -> !isExpired(failure));
@@ -51,23 +84,22 @@ final class SchemaCache {
     if (recent.isPresent()) {
       throw recent.get().cause();
     }
-    if (failures.size() >= MAX_FAILURES) {
+    if (isLimited && failures.size() >= MAX_FAILURES) {
       throw new DecodingException.NotRegistered(
           "the schema was not requested because too many lookups failed");
     }
     return Optional.empty();
   }
 
-  synchronized void put(SchemaId id, Entry entry) {
-    schemas.put(id, entry);
-    chars += entry.chars();
-    while (schemas.size() > MAX_SCHEMAS || chars > MAX_CHARS) {
-      chars -= schemas.pollFirstEntry().getValue().chars();
-    }
+  void put(SchemaId id, Entry entry) {
+    schemas.put(new Key(this, id), entry);
   }
 
   synchronized void putFailure(SchemaId id, DecodingException cause) {
     failures.put(id, new Failure(cause, clockNs.getAsLong()));
+    if (failures.size() > MAX_FAILURES) {
+      failures.pollFirstEntry();
+    }
   }
 
   /** Records a failure that applies to all schemas that are not cached. */

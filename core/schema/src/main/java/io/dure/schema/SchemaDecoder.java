@@ -9,14 +9,23 @@ import org.jspecify.annotations.Nullable;
  * implementation. Thread-safe.
  */
 public interface SchemaDecoder {
-  /** The decoder to use if no registry is configured. It treats all data as plain. */
-  SchemaDecoder NONE = (_, _, _, _) -> new Plain();
+  /** The decoder without a registry. It treats all data as plain. */
+  SchemaDecoder NONE =
+      (part, data, headers, _) -> new Plain(SchemaId.of(part, data, headers).isPresent());
 
   /** The result of decoding a key or a value. */
   sealed interface Result {}
 
-  /** The data is null or has no schema ID. */
-  record Plain() implements Result {}
+  /**
+   * The data is null or has no schema.
+   *
+   * @param hasUnknownId whether it may have the ID of a registry that is not configured
+   */
+  record Plain(boolean hasUnknownId) implements Result {
+    public Plain() {
+      this(false);
+    }
+  }
 
   /**
    * The data was decoded.
@@ -36,6 +45,7 @@ public interface SchemaDecoder {
   /**
    * The data has a schema ID but could not be decoded.
    *
+   * @param schemaId 0 if the data has a GUID whose ID is unknown
    * @param reason a message for the user, without credentials; it may contain untrusted text
    */
   record Undecodable(int schemaId, String reason) implements Result {}

@@ -41,8 +41,8 @@ public final class SchemaEncoder {
   /**
    * Returns an encoder for Confluent's wire format.
    *
-   * @param name a schema ID, or a subject for its latest version; may be followed by {@code #} and
-   *     the name of a Protobuf message
+   * @param name a schema ID, or a subject or a topic for its latest version; may be followed by
+   *     {@code #} and the name of a Protobuf message
    */
   public static SchemaEncoder named(RegistryDecoder registry, RecordPart part, String name) {
     String[] names = name.split("#", 2);
@@ -50,7 +50,9 @@ public final class SchemaEncoder {
         "cannot use the schema " + name,
         () -> {
           int id =
-              names[0].matches("\\d{1,9}") ? Integer.parseInt(names[0]) : registry.latest(names[0]);
+              names[0].matches("\\d{1,9}")
+                  ? Integer.parseInt(names[0])
+                  : latest(registry, part, names[0]);
           int start = SchemaId.SHORT_PREFIX;
           RecordSchema schema =
               registry.entry(new SchemaId(SchemaId.Kind.CONTENT, id, start)).schema();
@@ -60,6 +62,15 @@ public final class SchemaEncoder {
           var template = new Payload(part, prefix.array(), start, HeaderLookup.NONE);
           return new SchemaEncoder(id, schema, template, Optional.empty());
         });
+  }
+
+  private static int latest(RegistryDecoder registry, RecordPart part, String name)
+      throws IOException, DecodingException {
+    try {
+      return registry.latest(name);
+    } catch (DecodingException.NotRegistered noSubject) {
+      return registry.latest(name + "-" + part.label);
+    }
   }
 
   /**
@@ -81,7 +92,7 @@ public final class SchemaEncoder {
               case SchemaDecoder.Decoded decoded when decoder instanceof RegistryDecoder registry ->
                   Optional.of(
                       new SchemaEncoder(
-                          id.number(),
+                          decoded.schemaId(),
                           registry.entry(id).schema(),
                           new Payload(part, data, id.prefixBytes(), headers),
                           Optional.of(ExactJson.MAPPER.readTree(decoded.json()))));

@@ -84,11 +84,11 @@ final class SchemaFetch {
     return get(path, "this subject").path("id").asInt();
   }
 
-  SchemaSource schema(SchemaId id) throws IOException, DecodingException {
+  SchemaCache.Entry schema(SchemaId id) throws IOException, DecodingException {
     if (id.kind() == SchemaId.Kind.GLOBAL) {
-      return artifact(id.number());
+      return SchemaCache.Entry.of(id.number(), artifact(id.number()));
     }
-    String path = "/schemas/ids/" + id.number();
+    String path = "/schemas/" + id.guid().map(guid -> "guids/" + guid).orElse("ids/" + id.number());
     JsonNode schema = get(path, "this schema");
     String format = schema.path("schemaType").asText(SchemaSource.AVRO);
     if (format.equals(SchemaSource.PROTOBUF)) {
@@ -103,7 +103,9 @@ final class SchemaFetch {
         throw e;
       }
     }
-    return new SchemaSource(format, schema.path("schema").asText(), references);
+    return SchemaCache.Entry.of(
+        id.guid().isPresent() ? schema.path("id").asInt() : id.number(),
+        new SchemaSource(format, schema.path("schema").asText(), references));
   }
 
   private void addReferences(JsonNode schema, String format) throws IOException, DecodingException {

@@ -2,20 +2,31 @@ package io.dure.schema;
 
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The schema ID that a key or a value carries. Finding it needs no registry.
  *
- * @param number positive
+ * @param number positive, or 0 if there is a GUID
  * @param prefixBytes the number of bytes before the data; 0 if the ID is in a header
  */
-public record SchemaId(Kind kind, int number, int prefixBytes) {
+public record SchemaId(Kind kind, int number, int prefixBytes, Optional<UUID> guid) {
+  /** The length of the byte 1 and a GUID, with which the value of Confluent's header starts. */
+  static final int GUID_PREFIX = 1 + 2 * Long.BYTES;
+
+  /** Registries count their IDs from 1, whereas most binary data resembles a higher one. */
+  private static final int MAX_LIKELY = 1 << 24;
+
   /** The length of a zero byte and an ID of four bytes. */
   static final int SHORT_PREFIX = 1 + Integer.BYTES;
 
   /** The length of a zero byte and an ID of eight bytes. */
   static final int LONG_PREFIX = 1 + Long.BYTES;
+
+  SchemaId(Kind kind, int number, int prefixBytes) {
+    this(kind, number, prefixBytes, Optional.empty());
+  }
 
   /** The sequence that an ID belongs to. Apicurio numbers contents and versions separately. */
   public enum Kind {
@@ -33,18 +44,20 @@ public record SchemaId(Kind kind, int number, int prefixBytes) {
     /** The name in JSON fields, options and messages. */
     public final String label;
 
+    final String guidHeader;
     final String globalIdHeader;
     final String contentIdHeader;
 
     RecordPart(String label) {
       this.label = label;
+      guidHeader = "__" + label + "_schema_id";
       globalIdHeader = header("globalId");
       contentIdHeader = header("contentId");
     }
 
-    /** Returns whether a header is one of those in which Apicurio describes this part. */
+    /** Returns whether a header is one of those in which serializers describe this part. */
     public boolean isDescribedBy(String headerName) {
-      return headerName.startsWith(header(""));
+      return headerName.startsWith(header("")) || headerName.equals(guidHeader);
     }
 
     /** Returns the name of one of Apicurio's headers. */
@@ -67,10 +80,11 @@ public record SchemaId(Kind kind, int number, int prefixBytes) {
     return data == null ? Optional.empty() : of(part, ByteBuffer.wrap(data), headers);
   }
 
-  /** Finds the ID in Apicurio's headers, or after a zero byte at the buffer's position. */
+  /** Finds the ID in the headers, or after a zero byte at the buffer's position. */
   public static Optional<SchemaId> of(RecordPart part, ByteBuffer data, HeaderLookup headers) {
     Optional<SchemaId> inHeader =
-        inHeader(Kind.GLOBAL, headers.last(part.globalIdHeader))
+        guid(headers.last(part.guidHeader))
+            .or(() -> inHeader(Kind.GLOBAL, headers.last(part.globalIdHeader)))
             .or(() -> inHeader(Kind.CONTENT, headers.last(part.contentIdHeader)));
     int at = data.position();
     if (inHeader.isPresent()
@@ -92,6 +106,25 @@ public record SchemaId(Kind kind, int number, int prefixBytes) {
   /** Returns whether data of this length is just as likely a 64-bit number without a schema. */
   public boolean mayBeNumber(int dataBytes) {
     return prefixBytes == SHORT_PREFIX && dataBytes == Long.BYTES;
+  }
+
+  /** Returns whether data of this length probably only resembles data with a schema ID. */
+  boolean isDoubtful(int dataBytes) {
+    return mayBeNumber(dataBytes) || number > MAX_LIKELY;
+  }
+
+  /** Returns whether the ID is in one of Confluent's wire formats, and not in Apicurio's. */
+  boolean isConfluent() {
+    return guid.isPresent() || prefixBytes == SHORT_PREFIX;
+  }
+
+  private static Optional<SchemaId> guid(byte @Nullable [] value) {
+    if (value == null || value.length < GUID_PREFIX || value[0] != 1) {
+      return Optional.empty();
+    }
+    var bytes = ByteBuffer.wrap(value, 1, GUID_PREFIX - 1);
+    var guid = new UUID(bytes.getLong(), bytes.getLong());
+    return Optional.of(new SchemaId(Kind.CONTENT, 0, 0, Optional.of(guid)));
   }
 
   private static Optional<SchemaId> inHeader(Kind kind, byte @Nullable [] value) {

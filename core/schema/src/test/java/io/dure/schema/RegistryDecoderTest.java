@@ -10,8 +10,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -59,16 +61,17 @@ class RegistryDecoderTest {
     var json = new SchemaSource("JSON", "{}", new TreeMap<>());
     var cache = new SchemaCache(() -> nowNs);
     for (int id = 0; id <= SchemaCache.MAX_SCHEMAS; id++) {
-      cache.put(id(id), new SchemaCache.Entry("JSON", json.parse(), 2));
-      assertThat(cache.get(id(0))).isPresent();
+      cache.put(id(id), SchemaCache.Entry.of(id, json));
+      assertThat(cache.get(id(0), true)).isPresent();
     }
-    assertThat(cache.get(id(1))).isEmpty();
+    assertThat(cache.get(id(1), true)).isEmpty();
 
     for (int i = 0; i < SchemaCache.MAX_FAILURES; i++) {
       cache.putFailure(id(1_000 + i), new DecodingException("missing"));
     }
-    assertThatThrownBy(() -> cache.get(id(1))).hasMessageContaining("too many lookups failed");
-    assertThat(cache.get(id(0))).isPresent();
+    assertThatThrownBy(() -> cache.get(id(1), true))
+        .hasMessageContaining("too many lookups failed");
+    assertThat(cache.get(id(0), true)).isPresent();
   }
 
   @Test
@@ -108,6 +111,17 @@ class RegistryDecoderTest {
     assertThat(impatient.decode(one(100))).isEqualTo(new Undecodable(100, reason));
     assertThat(impatient.decode(one(101))).isEqualTo(new Undecodable(101, reason));
     assertThat(registry.requests).doesNotContain("/schemas/ids/101");
+  }
+
+  @Test
+  void guidInHeaderIsLookedUp() {
+    registry.serve("/schemas/guids/" + new UUID(0, 7), "{\"id\":5,\"schema\":\"\\\"int\\\"\"}");
+    byte[] header = ByteBuffer.allocate(17).put((byte) 1).putLong(0).putLong(7).array();
+
+    assertThat(
+            decoder.decode(
+                SchemaId.RecordPart.KEY, new byte[] {2}, Map.of("__key_schema_id", header)::get))
+        .isEqualTo(new Decoded(5, "AVRO", "1"));
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.dure.cli.client;
 
+import io.dure.base.NodeId;
+import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.BackupAdminRequest.DescribeTiers;
 import io.dure.rpc.MirrorAdminRequest.DescribeMirrors;
 import java.util.List;
@@ -65,6 +67,33 @@ public final class OptionalDetails {
           : cluster.connection().dureAdmin().call(new DescribeTiers(topics), timeoutMs(cluster));
     } catch (ExecutionException | KafkaException _) {
       return none;
+    }
+  }
+
+  /** Returns the comma-separated URLs at which the brokers serve the schema registry. */
+  public static Optional<String> registryUrls(ClusterOptions cluster, Admin admin)
+      throws InterruptedException {
+    List<String> urls =
+        Parallel.map(
+                await(admin.describeCluster().nodes()).orElse(List.of()),
+                it -> registryUrl(cluster, it))
+            .stream()
+            .flatMap(Optional::stream)
+            .distinct()
+            .sorted()
+            .toList();
+    return urls.isEmpty() ? Optional.empty() : Optional.of(String.join(",", urls));
+  }
+
+  private static Optional<String> registryUrl(ClusterOptions cluster, Node broker) {
+    var request = new DescribeNode(NodeId.of(broker.id()));
+    try {
+      return cluster.connection().dureAdmin().call(request, timeoutMs(cluster)).registryUrl();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Optional.empty();
+    } catch (ExecutionException | KafkaException _) {
+      return Optional.empty();
     }
   }
 

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.dure.cli.terminal.CommandException;
 import io.dure.rpc.RegistrySchema;
 import io.dure.rpc.RegistrySchema.Reference;
+import io.dure.schema.ExactJson;
 import io.dure.text.TextInput;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -35,18 +36,27 @@ public final class SchemaFile {
     if (text.getBytes(UTF_8).length > RegistrySchema.MAX_BYTES) {
       throw new CommandException(file + " exceeds 1 MiB; move types into referenced schemas");
     }
-    return new RegistrySchema(format.orElseGet(() -> formatOf(file)), text, references);
+    return new RegistrySchema(format.orElseGet(() -> formatOf(file, text)), text, references);
   }
 
-  private static String formatOf(Path file) {
+  private static String formatOf(Path file, String text) {
     return switch (file.toString().toLowerCase(Locale.ROOT).replaceFirst("(?s).*\\.", "")) {
       case "avsc", "avro" -> "AVRO";
       case "proto" -> "PROTOBUF";
-      case "json" -> "JSON";
+      case "json" -> isAvroRecord(text) ? "AVRO" : "JSON";
       default ->
           throw new CommandException(
               "the format of %s is unknown; its name must end with .avsc, .proto or .json"
                   .formatted(file));
     };
+  }
+
+  /** Avro files are often named .json. No valid JSON Schema has this type. */
+  private static boolean isAvroRecord(String text) {
+    try {
+      return ExactJson.MAPPER.readTree(text).path("type").asText().equals("record");
+    } catch (IOException malformed) {
+      return false; // the registry reports it
+    }
   }
 }

@@ -59,6 +59,13 @@ final class Examples {
       # Run a program for each record of a queue
       dure consume orders --queue shipping --exec ./ship.sh
 
+      dure schema list
+      dure schema show orders
+      dure schema show orders-key --version 1 > key.avsc
+      dure schema register orders order.avsc
+      dure schema register orders order.proto --reference money.proto=money
+      dure schema check orders order.avsc
+
       dure group list
       dure group describe billing
       dure group export billing > offsets.csv

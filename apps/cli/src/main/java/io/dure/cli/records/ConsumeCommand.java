@@ -155,7 +155,7 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
               + " because it would commit records that were not printed; remove --group");
     }
     ConsumeLoop.Printer printer = printer();
-    var selection = new ConsumeSelection(filters.decoding(cluster.settings().fromFile()), filter);
+    var selection = new ConsumeSelection(decoding(), filter);
     Map<String, Object> settings = settings();
     try (var consumer = consumer(settings, uncommitted)) {
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(consumer)));
@@ -193,8 +193,12 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
     }
   }
 
+  private Decoding decoding() {
+    return filters.decoding(cluster.settings().fromFile(), cluster.connection().registry());
+  }
+
   private QueueTask queueTask() {
-    Decoding decoding = filters.decoding(cluster.settings().fromFile());
+    Decoding decoding = decoding();
     if (exec.isEmpty()) {
       return new QueuePrint(decoding, printer());
     }

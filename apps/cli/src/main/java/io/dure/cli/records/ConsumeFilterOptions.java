@@ -1,5 +1,6 @@
 package io.dure.cli.records;
 
+import io.dure.admin.RegistryClient;
 import io.dure.cli.terminal.CommandException;
 import io.dure.schema.SchemaDecoder;
 import io.dure.search.RecordFilter;
@@ -81,10 +82,10 @@ final class ConsumeFilterOptions {
     }
   }
 
-  Decoding decoding(Map<String, String> clientSettings) {
+  Decoding decoding(Map<String, String> clientSettings, RegistryClient builtIn) {
     Optional<DataType> stored = raw ? Optional.of(DataType.STRING) : Optional.empty();
     return new Decoding(
-        decoder(clientSettings),
+        decoder(clientSettings, builtIn),
         type(keyType).or(() -> stored),
         type(valueType).or(() -> stored),
         protos.format(raw || keyType.isPresent(), raw || valueType.isPresent()));
@@ -98,7 +99,7 @@ final class ConsumeFilterOptions {
     }
   }
 
-  SchemaDecoder decoder(Map<String, String> clientSettings) {
-    return raw ? SchemaDecoder.NONE : registry.decoder(clientSettings);
+  SchemaDecoder decoder(Map<String, String> clientSettings, RegistryClient builtIn) {
+    return raw ? SchemaDecoder.NONE : registry.decoder(clientSettings, builtIn);
   }
 }

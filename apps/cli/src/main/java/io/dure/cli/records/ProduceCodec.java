@@ -140,8 +140,9 @@ final class ProduceCodec {
       throw new IllegalArgumentException(
           "\"%s\" was changed; add --%s-proto to encode it".formatted(name, part.label));
     }
-    int id = SchemaId.of(part, bytes, headers).map(SchemaId::number).orElse(0);
-    if (id == 0 || about.path("id").asInt(id) != id) {
+    Optional<SchemaId> stored = SchemaId.of(part, bytes, headers);
+    int id = about.path("id").asInt(stored.map(SchemaId::number).orElse(0));
+    if (stored.filter(it -> it.guid().isPresent() || it.number() == id).isEmpty()) {
       throw new IllegalArgumentException(
           "\"%1$s\" does not have the schema of \"%2$s\"; add --%1$s-schema, or remove \"%2$s\""
               .formatted(part.label, name));

@@ -192,7 +192,7 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
     try {
       return new ProduceInput(
           input,
-          () -> registry.decoder(cluster.settings().fromFile()),
+          () -> registry.decoder(cluster.settings().fromFile(), cluster.connection().registry()),
           TerminalOutput.standardError()::line);
     } catch (IllegalArgumentException e) {
       throw new CommandException(String.valueOf(e.getMessage()));

@@ -75,7 +75,7 @@ record ProduceJson(
             && !json.has("valueDecoded");
     byte[] key = options.key.isPresent() ? null : keys.fromJson(json, lookup);
     byte[] value = tombstone ? null : values.fromJson(json, lookup);
-    // Apicurio's headers would make readers decode the new data with the old schema.
+    // The serializers' headers would make readers decode the new data with the old schema.
     headers.removeIf(header ->
         (keys.part.isDescribedBy(header.key()) && (keys.converts() || options.key.isPresent()))
             || (values.part.isDescribedBy(header.key()) && values.converts()));

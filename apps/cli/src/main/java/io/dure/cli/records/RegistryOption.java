@@ -1,13 +1,17 @@
 package io.dure.cli.records;
 
+import io.dure.admin.BuiltInSchemas;
+import io.dure.admin.RegistryClient;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.TerminalOutput;
+import io.dure.schema.BuiltInRegistry;
 import io.dure.schema.RegistryDecoder;
 import io.dure.schema.RegistrySettings;
 import io.dure.schema.SchemaDecoder;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Option;
 
 /** The option that selects a schema registry. */
@@ -17,14 +21,18 @@ final class RegistryOption {
       paramLabel = "URL",
       description =
           "Registry of Avro, Protobuf and JSON schemas (default: schema.registry.url in the client"
-              + " settings).")
+              + " settings, otherwise the built-in registry).")
   Optional<String> registry = Optional.empty();
 
-  /** Returns {@link SchemaDecoder#NONE} if no registry is set. */
-  SchemaDecoder decoder(Map<String, String> clientSettings) {
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
+
+  /** Returns the decoder of the configured registry, or otherwise of the built-in one. */
+  SchemaDecoder decoder(Map<String, String> clientSettings, RegistryClient builtIn) {
     String configured = clientSettings.getOrDefault(RegistrySettings.URL, "");
-    if (registry.isEmpty() && configured.isBlank()) {
-      return SchemaDecoder.NONE;
+    if (registry.isEmpty()
+        && (configured.isBlank()
+            || configured.equals(clientSettings.get(RegistrySettings.BUILT_IN_URL)))) {
+      return new RegistryDecoder(new BuiltInSchemas(builtIn, this::keepBytes));
     }
     var given = new HashMap<>(clientSettings);
     if (!configured.isBlank() && !registry.orElse(configured).equals(configured)) {
@@ -41,5 +49,14 @@ final class RegistryOption {
     } catch (IllegalArgumentException e) {
       throw new CommandException(String.valueOf(e.getMessage()));
     }
+  }
+
+  /** An outage must not change the output of a cluster that may have no schemas. */
+  private BuiltInRegistry.Lookup keepBytes(BuiltInRegistry.Failed outage) {
+    if (!hasWarned.getAndSet(true)) {
+      TerminalOutput.standardError()
+          .line("warning: records are not decoded while no schema can be read: " + outage.reason());
+    }
+    return new BuiltInRegistry.Missing(true);
   }
 }

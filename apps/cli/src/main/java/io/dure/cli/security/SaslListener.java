@@ -5,6 +5,7 @@ import static io.dure.text.ProgramName.DURE;
 import io.dure.cli.client.ClientSockets;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ConnectionProbe;
+import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.RawMetadata;
 import io.dure.cli.client.TrustedCertificates;
 import io.dure.cli.terminal.CommandException;
@@ -30,8 +31,14 @@ import org.apache.kafka.common.errors.AuthorizationException;
  *
  * @param bootstrap its address on each broker, in {@code bootstrap.servers} format
  * @param protocol SASL_SSL or SASL_PLAINTEXT
+ * @param registry the URLs of the schema registry, which accepts the same logins
  */
-record SaslListener(String bootstrap, String protocol, String mechanism, boolean supportsPlain) {
+record SaslListener(
+    String bootstrap,
+    String protocol,
+    String mechanism,
+    boolean supportsPlain,
+    Optional<String> registry) {
   private static final List<String> SCRAM = List.of("SCRAM-SHA-512", "SCRAM-SHA-256");
   private static final List<String> PROTOCOLS =
       List.of("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL");
@@ -53,7 +60,8 @@ record SaslListener(String bootstrap, String protocol, String mechanism, boolean
         password,
         protocol.endsWith("SSL") ? TrustedCertificates.pem(own) : Optional.empty(),
         !own.getOrDefault("ssl.endpoint.identification.algorithm", "https").isBlank(),
-        supportsPlain);
+        supportsPlain,
+        registry);
   }
 
   /**
@@ -71,6 +79,13 @@ record SaslListener(String bootstrap, String protocol, String mechanism, boolean
   }
 
   static SaslListener find(ClusterOptions cluster, Admin admin)
+      throws ExecutionException, InterruptedException {
+    SaslListener it = findPort(cluster, admin);
+    Optional<String> registry = OptionalDetails.registryUrls(cluster, admin);
+    return new SaslListener(it.bootstrap, it.protocol, it.mechanism, it.supportsPlain, registry);
+  }
+
+  private static SaslListener findPort(ClusterOptions cluster, Admin admin)
       throws ExecutionException, InterruptedException {
     boolean isTls = cluster.connection().sockets().isTls();
     List<String> here =
@@ -117,7 +132,11 @@ record SaslListener(String bootstrap, String protocol, String mechanism, boolean
                             + " sasl.enabled.mechanisms on the brokers.")
                         .formatted(bootstrap, String.join(", ", mechanisms))));
     return new SaslListener(
-        bootstrap, isTls ? "SASL_SSL" : "SASL_PLAINTEXT", mechanism, mechanisms.contains("PLAIN"));
+        bootstrap,
+        isTls ? "SASL_SSL" : "SASL_PLAINTEXT",
+        mechanism,
+        mechanisms.contains("PLAIN"),
+        Optional.empty());
   }
 
   /**

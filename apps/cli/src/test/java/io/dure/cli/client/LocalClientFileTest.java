@@ -12,6 +12,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +32,7 @@ class LocalClientFileTest {
   }
 
   private void write(String name, String bootstrap) throws IOException {
-    new AdminFiles(bootstrap, "secret", "a certificate")
+    new AdminFiles(bootstrap, "secret", "a certificate", Optional.empty())
         .write(Files.createDirectories(directory.resolve(name)), directory.resolve(name));
   }
 

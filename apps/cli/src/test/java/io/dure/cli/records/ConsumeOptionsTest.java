@@ -3,6 +3,7 @@ package io.dure.cli.records;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dure.admin.RegistryClient;
 import io.dure.schema.FakeRegistry;
 import io.dure.schema.SchemaDecoder;
 import java.io.IOException;
@@ -12,6 +13,11 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 class ConsumeOptionsTest {
+  static final RegistryClient UNUSED =
+      new RegistryClient(_ -> {
+        throw new AssertionError("the built-in registry was read");
+      });
+
   @Test
   void groupIsRejectedWithOptionsThatSkipRecords() {
     for (String option :
@@ -67,13 +73,13 @@ class ConsumeOptionsTest {
       Map<String, String> settings =
           Map.of("schema.registry.url", registry.url(), "basic.auth.user.info", "ann:secret");
 
-      assertThat(filters().decoder(settings).decode(value))
+      assertThat(filters().decoder(settings, UNUSED).decode(value))
           .isInstanceOf(SchemaDecoder.Decoded.class);
-      assertThat(filters("--raw").decoder(settings).decode(value))
+      assertThat(filters("--raw").decoder(settings, UNUSED).decode(value))
           .isInstanceOf(SchemaDecoder.Plain.class);
       assertThat(
               filters("--schema-registry", registry.url() + "/other")
-                  .decoder(settings)
+                  .decoder(settings, UNUSED)
                   .decode(value)
                   .toString())
           .contains("HTTP 401");

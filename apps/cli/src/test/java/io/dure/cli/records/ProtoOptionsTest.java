@@ -125,7 +125,8 @@ class ProtoOptionsTest {
   private static ConsumedRecord consume(String hex, String... args) {
     return ConsumedRecord.decode(
         new ConsumerRecord<>("t", 0, 0, null, HexFormat.of().parseHex(hex)),
-        CommandLine.populateCommand(new ConsumeFilterOptions(), args).decoding(Map.of()));
+        CommandLine.populateCommand(new ConsumeFilterOptions(), args)
+            .decoding(Map.of(), ConsumeOptionsTest.UNUSED));
   }
 
   private static String text(String hex, String... args) {

@@ -65,11 +65,12 @@ class SaslListenerTest {
 
   @Test
   void nameThatScramCannotCarryUsesPlain() {
-    var withPlain = new SaslListener("a:1", "SASL_SSL", "SCRAM-SHA-512", true);
+    var withPlain = new SaslListener("a:1", "SASL_SSL", "SCRAM-SHA-512", true, Optional.empty());
     assertThat(withPlain.mechanismFor("zoe")).isEqualTo("SCRAM-SHA-512");
     assertThat(withPlain.mechanismFor("zoë")).isEqualTo("PLAIN");
-    assertThatThrownBy(
-            () -> new SaslListener("a:1", "SASL_SSL", "SCRAM-SHA-512", false).mechanismFor("zoë"))
+    assertThatThrownBy(() ->
+            new SaslListener("a:1", "SASL_SSL", "SCRAM-SHA-512", false, Optional.empty())
+                .mechanismFor("zoë"))
         .hasMessageContaining("ASCII");
   }
 }

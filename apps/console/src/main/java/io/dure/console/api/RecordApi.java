@@ -9,6 +9,7 @@ import io.dure.console.records.PageOrder;
 import io.dure.console.records.RecordJson;
 import io.dure.console.records.RecordPage;
 import io.dure.console.records.RecordParameters;
+import io.dure.console.records.UserDecoders;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.metadata.TopicImage;
@@ -82,7 +83,12 @@ record RecordApi(NodeView nodeView) {
     }
     FieldPresence presence = RecordParameters.presence(query);
     LeaderPages pages =
-        LeaderPages.fetch(nodeView, request, RecordParameters.conditions(query, request), presence);
+        LeaderPages.fetch(
+            nodeView,
+            request,
+            RecordParameters.conditions(query, request),
+            presence,
+            UserDecoders.identity(query.user()));
     return Response.json(write(topic, request, pages, presence));
   }
 

@@ -108,7 +108,7 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
     records.count(BATCH_OVERHEAD_BYTES + record.sizeBytes());
     Optional<ByteBuffer> originalKey = record.key();
     try {
-      record = editor.edit(record, query.given("key"), query.given("value"));
+      record = editor.edit(query.user(), record, query.given("key"), query.given("value"));
     } catch (IllegalArgumentException e) {
       throw new Query.InvalidQueryException(String.valueOf(e.getMessage()));
     }

@@ -95,6 +95,8 @@ final class Routes {
     get("rights", topics::offered);
     get("topic/rates", new TopicRateApi(node, reader)::list);
     get("topic/producers", DESCRIBE, new ProducerApi(node)::list);
+    get("topic/schemas", new SchemaApi(node, reader)::ofTopic);
+    get("schema", new SchemaApi(node, reader)::version);
     get("topic/settings", topicActions::settings);
     get("topic/loss", topicActions::previewSetting);
     get("topic/truncate", topicActions::previewTruncation);

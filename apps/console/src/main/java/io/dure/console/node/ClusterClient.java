@@ -1,9 +1,12 @@
 package io.dure.console.node;
 
+import io.dure.admin.RegistryClient;
 import io.dure.base.NodeId;
 import io.dure.http.Response;
 import io.dure.http.login.ConsoleUser;
 import io.dure.rpc.AdminRequest;
+import io.dure.rpc.RegistryRequest.ReadRegistry;
+import io.dure.rpc.RegistryResponse.Failure;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 public interface ClusterClient {
   long READ_TIMEOUT_MS = 2_000;
 
+  /** Exceeds the time for which the schema registry waits for an election. */
+  long REGISTRY_TIMEOUT_MS = 5_000;
+
   /** The timeout in a request that changes something. */
   int CHANGE_TIMEOUT_MS = 10_000;
 
@@ -34,6 +40,20 @@ public interface ClusterClient {
 
   /** Sends an admin request to this broker. */
   <R> R send(AdminRequest<R> request, long timeoutMs);
+
+  /** Returns a client of the built-in schema registry that only reads. */
+  default RegistryClient registry() {
+    return new RegistryClient(request -> {
+      try {
+        return send((ReadRegistry) request, REGISTRY_TIMEOUT_MS);
+      } catch (Rejected e) {
+        if (e.response().status() != 403) {
+          throw e;
+        }
+        return new Failure(Failure.FORBIDDEN, String.valueOf(e.getMessage()));
+      }
+    });
+  }
 
   /** Changes the settings of one resource, and throws {@link Rejected} on an error. */
   default void alterConfigs(

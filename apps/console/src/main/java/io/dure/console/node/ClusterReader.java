@@ -3,6 +3,7 @@ package io.dure.console.node;
 import static io.dure.console.node.ClusterClient.READ_TIMEOUT_MS;
 import static io.dure.console.node.ClusterClient.check;
 
+import io.dure.admin.RegistryClient;
 import io.dure.base.NodeId;
 import io.dure.config.Scope;
 import io.dure.config.Settings;
@@ -56,6 +57,10 @@ public final class ClusterReader {
   public ClusterReader(NodeView nodeView, ClusterClient client) {
     this.nodeView = nodeView;
     this.client = client;
+  }
+
+  public RegistryClient registry() {
+    return client.registry();
   }
 
   /**

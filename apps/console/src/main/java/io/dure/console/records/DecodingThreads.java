@@ -10,6 +10,7 @@ import io.dure.schema.SchemaId.RecordPart;
 import io.dure.search.SearchedRecord;
 import io.dure.search.SearchedRecord.Decoding;
 import io.dure.text.DataType;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -34,7 +35,6 @@ final class DecodingThreads {
   /** A larger key or value might never be decoded within the time limit of a request. */
   static final int MAX_DECODED_BYTES = 2 << 20;
 
-  private final SchemaDecoder decoder;
   private final MemorySlots slots;
 
   // Platform threads, because a busy virtual thread could keep a request from timing out.
@@ -42,15 +42,16 @@ final class DecodingThreads {
       Executors.newCachedThreadPool(
           Thread.ofPlatform().daemon().name("console-decoder-", 0).factory());
 
-  DecodingThreads(SchemaDecoder decoder, MemoryBudget budget, long totalBytes) {
+  DecodingThreads(MemoryBudget budget, long totalBytes) {
     this.slots = new MemorySlots(budget, MAX_THREADS, totalBytes);
-    this.decoder = decoder;
   }
 
   /** Returns how a request decodes records. If it {@link #blocks}, use it in {@link #run}. */
-  Decoding decoding(Optional<Types> types) {
+  Decoding decoding(SchemaDecoder decoder, Optional<Types> types) {
     return new Decoding(
-        decoder.equals(SchemaDecoder.NONE) ? decoder : this::decode,
+        decoder.equals(SchemaDecoder.NONE)
+            ? decoder
+            : (part, data, headers, maxBytes) -> decode(decoder, part, data, headers, maxBytes),
         types.flatMap(Types::key).map(DataType::named),
         types.flatMap(Types::value).map(DataType::named));
   }
@@ -68,13 +69,23 @@ final class DecodingThreads {
   }
 
   private SchemaDecoder.Result decode(
-      RecordPart part, byte @Nullable [] bytes, HeaderLookup headers, long maxHeapBytes) {
+      SchemaDecoder decoder,
+      RecordPart part,
+      byte @Nullable [] bytes,
+      HeaderLookup headers,
+      long maxHeapBytes) {
     Optional<SchemaId> id = SchemaId.of(part, bytes, headers);
-    return bytes != null && id.isPresent() && bytes.length > MAX_DECODED_BYTES
-        ? new SchemaDecoder.Undecodable(
+    long maxBytes = Math.min(maxHeapBytes, slots.slotBytes());
+    if (bytes == null || id.isEmpty() || bytes.length <= MAX_DECODED_BYTES) {
+      return decoder.decode(part, bytes, headers, maxBytes);
+    }
+    // The start of the data shows whether it has a schema at all.
+    return decoder.decode(part, Arrays.copyOf(bytes, 16), headers, maxBytes)
+            instanceof SchemaDecoder.Plain plain
+        ? plain
+        : new SchemaDecoder.Undecodable(
             id.get().number(),
-            "the console decodes at most %d MiB".formatted(MAX_DECODED_BYTES >> 20))
-        : decoder.decode(part, bytes, headers, Math.min(maxHeapBytes, slots.slotBytes()));
+            "the console decodes at most %d MiB".formatted(MAX_DECODED_BYTES >> 20));
   }
 
   /**

@@ -80,7 +80,8 @@ public final class KeyLookup {
     }
     var request = new Records(topic, new From.Latest(), RECORDS_PER_PAGE, "", parts);
     List<PartitionPage> pages =
-        LeaderPages.fetch(nodeView, request, conditions, new FieldPresence()).parts();
+        LeaderPages.fetch(nodeView, request, conditions, new FieldPresence(), Optional.empty())
+            .parts();
     hasGaps |= pages.size() < parts.size();
     for (PartitionPage page : pages) {
       hasGaps |= !page.whole() || !page.skipped().isEmpty();

@@ -7,6 +7,7 @@ import io.dure.rpc.ConsoleRequest.Records;
 import io.dure.rpc.ConsoleRequest.Records.Part;
 import io.dure.rpc.ConsoleRequest.Search;
 import io.dure.rpc.ConsoleRequest.Search.Conditions;
+import io.dure.rpc.ConsoleRequest.User;
 import io.dure.rpc.PartitionPage;
 import io.dure.search.FieldPresence;
 import java.util.ArrayList;
@@ -24,7 +25,11 @@ public record LeaderPages(List<PartitionPage> parts, Optional<String> decodeErro
 
   /** Sends each leader its share of the request, and notes the fields that it found. Blocks. */
   public static LeaderPages fetch(
-      NodeView nodeView, Records request, Conditions conditions, FieldPresence presence) {
+      NodeView nodeView,
+      Records request,
+      Conditions conditions,
+      FieldPresence presence,
+      Optional<User> user) {
     Map<NodeId, List<Part>> shares = new HashMap<>();
     for (Part part : request.parts()) {
       PeerConsoles.leader(nodeView, request.topic(), part.partition())
@@ -34,7 +39,7 @@ public record LeaderPages(List<PartitionPage> parts, Optional<String> decodeErro
     shares.forEach((leader, parts) -> {
       var share =
           new Records(request.topic(), request.from(), request.limit(), request.find(), parts);
-      searches.put(leader, new Search(share, conditions));
+      searches.put(leader, new Search(share, conditions, user));
     });
     List<PartitionPage> parts = new ArrayList<>();
     Optional<String> decodeError = Optional.empty();

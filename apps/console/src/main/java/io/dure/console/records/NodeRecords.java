@@ -6,6 +6,6 @@ import io.dure.schema.SchemaDecoder;
 public interface NodeRecords {
   LocalRecordReader reader();
 
-  /** Returns the decoder of the schema registry, or {@link SchemaDecoder#NONE}. */
+  /** Returns the decoder of the configured registry, or {@link SchemaDecoder#NONE}. */
   SchemaDecoder decoder();
 }

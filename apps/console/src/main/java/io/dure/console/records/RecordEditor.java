@@ -2,6 +2,7 @@ package io.dure.console.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dure.http.login.ConsoleUser;
 import io.dure.rpc.RecordContent;
 import io.dure.schema.SchemaDecoder;
 import io.dure.schema.SchemaEncoder;
@@ -19,11 +20,11 @@ public final class RecordEditor {
   /** With one record at a time, this limits the memory for encoding. */
   private static final int MAX_ENCODED_CHARS = 256 << 10;
 
-  private final SchemaDecoder decoder;
+  private final UserDecoders decoders;
   private final Semaphore encoding = new Semaphore(1);
 
-  public RecordEditor(SchemaDecoder decoder) {
-    this.decoder = decoder;
+  public RecordEditor(UserDecoders decoders) {
+    this.decoders = decoders;
   }
 
   /**
@@ -31,7 +32,9 @@ public final class RecordEditor {
    *
    * @throws IllegalArgumentException with a message for the user if a text cannot be applied
    */
-  public RecordContent edit(RecordContent record, Optional<String> key, Optional<String> value) {
+  public RecordContent edit(
+      ConsoleUser user, RecordContent record, Optional<String> key, Optional<String> value) {
+    SchemaDecoder decoder = decoders.of(UserDecoders.identity(user));
     HeaderLookup headers =
         name ->
             array(
@@ -40,15 +43,20 @@ public final class RecordEditor {
                     .findFirst()
                     .flatMap(RecordContent.Header::value));
     return new RecordContent(
-        key.map(text -> encode(RecordPart.KEY, record.key(), headers, text)).or(record::key),
+        key.map(text -> encode(decoder, RecordPart.KEY, record.key(), headers, text))
+            .or(record::key),
         value
-            .map(text -> encode(RecordPart.VALUE, record.value(), headers, text))
+            .map(text -> encode(decoder, RecordPart.VALUE, record.value(), headers, text))
             .or(record::value),
         record.headers());
   }
 
   private ByteBuffer encode(
-      RecordPart part, Optional<ByteBuffer> field, HeaderLookup headers, String text) {
+      SchemaDecoder decoder,
+      RecordPart part,
+      Optional<ByteBuffer> field,
+      HeaderLookup headers,
+      String text) {
     byte[] original = array(field);
     if (original == null || SchemaId.of(part, original, headers).isEmpty()) {
       return ByteBuffer.wrap(text.getBytes(UTF_8));

@@ -143,7 +143,8 @@ public final class RecordParameters {
         partition,
         query.number("offset", 0, 0, Long.MAX_VALUE - 1),
         (int) query.number("skip", 0, 0, Integer.MAX_VALUE),
-        types(query));
+        types(query),
+        UserDecoders.identity(query.user()));
   }
 
   private static From from(Query query) {

@@ -19,6 +19,7 @@ import io.dure.rpc.PartitionPage.Ends;
 import io.dure.rpc.PartitionPage.Found;
 import io.dure.rpc.PartitionPage.Range;
 import io.dure.rpc.RecordContent;
+import io.dure.schema.SchemaDecoder;
 import io.dure.search.SearchedRecord.Decoding;
 import io.dure.search.Verdict;
 import io.dure.text.JsonWriter;
@@ -60,17 +61,18 @@ public final class RecordSearch {
   private final MemorySlots searches;
   private final MemorySlots reads;
 
-  public RecordSearch(NodeRecords records) {
-    this.localRecordReader = records.reader();
+  public RecordSearch(LocalRecordReader localRecordReader) {
+    this.localRecordReader = localRecordReader;
     MemoryBudget budget = localRecordReader.budget();
     long fifth = budget.limitBytes() / 5;
-    this.decoding = new DecodingThreads(records.decoder(), budget, 3 * fifth);
+    this.decoding = new DecodingThreads(budget, 3 * fifth);
     this.searches = new MemorySlots(budget, 1, fifth);
     this.reads = new MemorySlots(budget, Math.clamp(fifth / READ_SLOT_BYTES, 1, 3), fifth);
   }
 
   /** Returns this node's part of a page; empty if the thread is interrupted. */
-  public Optional<Search.Response> page(TopicId topic, Records query, Conditions conditions) {
+  public Optional<Search.Response> page(
+      TopicId topic, Records query, Conditions conditions, SchemaDecoder decoder) {
     var matcher = RecordMatcher.of(query, conditions);
     MemorySlots slots = matcher.isSearch() ? searches : reads;
     long withinMs = matcher.isSearch() ? SEARCH_TIMEOUT_MS : READ_TIMEOUT_MS;
@@ -78,7 +80,7 @@ public final class RecordSearch {
         new PartitionReader.Scan(
             localRecordReader,
             decoding,
-            decoding.decoding(conditions.types()).forTopic(query.topic()),
+            decoding.decoding(decoder, conditions.types()).forTopic(query.topic()),
             matcher,
             PageOrder.of(query.from()),
             query.limit(),
@@ -97,18 +99,20 @@ public final class RecordSearch {
   }
 
   /** Returns one record for display; empty if this node does not lead the partition. */
-  public Optional<OneRecord.Response> one(PartitionId partition, OneRecord request) {
+  public Optional<OneRecord.Response> one(
+      PartitionId partition, OneRecord request, SchemaDecoder decoder) {
     return withEnds(
         partition,
         ends ->
             Optional.of(
                 new OneRecord.Response(
                     read(partition, ends, request.offset())
-                        .map(entry -> render(partition.index(), entry, request)))));
+                        .map(entry -> render(partition.index(), entry, request, decoder)))));
   }
 
-  private Rendered render(int partition, Entry entry, OneRecord request) {
-    Decoding how = decoding.decoding(request.types()).forTopic(request.partition().topic());
+  private Rendered render(int partition, Entry entry, OneRecord request, SchemaDecoder decoder) {
+    Decoding how =
+        decoding.decoding(decoder, request.types()).forTopic(request.partition().topic());
     var decoded = new ArrayList<DecodedRecord>(1);
     if (DecodingThreads.blocks(how, entry)) {
       var pending = new ArrayDeque<>(List.of(entry));

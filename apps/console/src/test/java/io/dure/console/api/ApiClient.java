@@ -8,6 +8,7 @@ import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
 import io.dure.console.node.NodeView;
 import io.dure.console.records.RecordEditor;
+import io.dure.console.records.UserDecoders;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.http.login.Accounts;
@@ -47,7 +48,7 @@ public final class ApiClient {
             new Events(node::wallMs),
             lag,
             new Doctor(node, lag::problems, Runnable::run),
-            new RecordEditor(SchemaDecoder.NONE),
+            new RecordEditor(new UserDecoders(SchemaDecoder.NONE, clients)),
             permissions,
             mayWrite);
   }

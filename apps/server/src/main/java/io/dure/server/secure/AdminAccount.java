@@ -23,14 +23,22 @@ public final class AdminAccount {
   private final NodeClient client;
   private final Cluster cluster;
   private final String bootstrap;
+  private final Optional<String> registry;
 
   /**
    * @param bootstrap the bootstrap servers, as a comma-separated list of HOST:PORT
+   * @param registry the URL of this node's schema registry
    */
-  public AdminAccount(NodeClient client, Cluster cluster, String bootstrap) {
+  public AdminAccount(
+      NodeClient client, Cluster cluster, String bootstrap, Optional<String> registry) {
     this.client = client;
     this.cluster = cluster;
     this.bootstrap = bootstrap;
+    this.registry = registry;
+  }
+
+  Optional<String> registry() {
+    return registry;
   }
 
   String bootstrap() {

@@ -264,7 +264,7 @@ public final class NodeSecurity {
 
   private synchronized void writeClientFiles(AdminAccount admin, String password)
       throws IOException, GeneralSecurityException {
-    new AdminFiles(admin.bootstrap(), password, authorities.certificatePem())
+    new AdminFiles(admin.bootstrap(), password, authorities.certificatePem(), admin.registry())
         .write(data.access(), data.path());
   }
 

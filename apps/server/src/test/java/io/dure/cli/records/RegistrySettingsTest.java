@@ -2,6 +2,7 @@ package io.dure.cli.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.admin.RegistryClient;
 import io.dure.cli.terminal.CommandException;
 import io.dure.config.ConfigException;
 import io.dure.pki.TestCertificates;
@@ -44,7 +45,13 @@ class RegistrySettingsTest {
     try {
       SchemaDecoder decoder =
           switch (reader) {
-            case CONSUME -> new ConsumeFilterOptions().decoder(settings);
+            case CONSUME ->
+                new ConsumeFilterOptions()
+                    .decoder(
+                        settings,
+                        new RegistryClient(_ -> {
+                          throw new AssertionError("the built-in registry was read");
+                        }));
             case CONSOLE -> InProcessRecords.decoderOf(Config.of(settings));
           };
       return decoder.decode(registry.record("json")).toString();

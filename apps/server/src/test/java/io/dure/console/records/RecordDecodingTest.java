@@ -17,7 +17,6 @@ import io.dure.rpc.PartitionPage;
 import io.dure.schema.SchemaDecoder;
 import io.dure.schema.SchemaId;
 import io.dure.schema.SchemaId.HeaderLookup;
-import io.dure.server.console.InProcessRecords;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,8 +60,8 @@ class RecordDecodingTest {
   private final FakeNode node = new FakeNode();
   private final TreeMap<Long, Entry> log = new TreeMap<>();
   private final CompletableFuture<Boolean> registryResponds = new CompletableFuture<>();
-  private final RecordSearch search =
-      new RecordSearch(new InProcessRecords(node, (_, data, _, _) -> decode(data)));
+  private final RecordSearch search = new RecordSearch(node);
+  private final SchemaDecoder decoder = (_, data, _, _) -> decode(data);
 
   private SchemaDecoder.Result decode(byte @Nullable [] data) {
     int id =
@@ -96,7 +95,7 @@ class RecordDecodingTest {
 
   private Search.Response page(From from, Part part, Conditions conditions) {
     var query = new Records("orders", from, 4, "", List.of(part));
-    return search.page(FakeNode.topicId("orders"), query, conditions).orElseThrow();
+    return search.page(FakeNode.topicId("orders"), query, conditions, decoder).orElseThrow();
   }
 
   /** Returns the offsets of the matches on all pages, starting with the given part. */
@@ -136,8 +135,12 @@ class RecordDecodingTest {
 
     PartitionPage stalled = page(new From.Earliest(), Part.all(0), EVEN).parts().getFirst();
     assertThat(stalled.remaining()).isEqualTo(3);
-    var one = new OneRecord(new TopicPartition("orders", 0), 0, 0, Optional.empty());
-    assertThat(search.one(FakeNode.partition("orders", 0), one).flatMap(OneRecord.Response::record))
+    var one =
+        new OneRecord(new TopicPartition("orders", 0), 0, 0, Optional.empty(), Optional.empty());
+    assertThat(
+            search
+                .one(FakeNode.partition("orders", 0), one, decoder)
+                .flatMap(OneRecord.Response::record))
         .hasValueSatisfying(record -> assertThat(record.json()).contains("\"decoding\":true"));
     registryResponds.complete(true);
 

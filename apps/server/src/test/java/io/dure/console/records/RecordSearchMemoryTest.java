@@ -14,7 +14,6 @@ import io.dure.rpc.PartitionPage;
 import io.dure.schema.SchemaDecoder;
 import io.dure.schema.SchemaId;
 import io.dure.schema.SchemaId.HeaderLookup;
-import io.dure.server.console.InProcessRecords;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,8 +55,8 @@ class RecordSearchMemoryTest {
 
   private PartitionPage page(SchemaDecoder decoder, Part part) {
     var query = new Records("orders", new From.Earliest(), 500, "", List.of(part));
-    return new RecordSearch(new InProcessRecords(node, decoder))
-        .page(FakeNode.topicId("orders"), query, NO_CONDITIONS)
+    return new RecordSearch(node)
+        .page(FakeNode.topicId("orders"), query, NO_CONDITIONS, decoder)
         .orElseThrow()
         .parts()
         .getFirst();

@@ -24,7 +24,8 @@ import java.util.regex.Pattern;
 final class Guide {
   static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-  private static final Pattern FAILURE = Pattern.compile("(?m)^(error:|dure:|critical )");
+  private static final Pattern FAILURE =
+      Pattern.compile("(?m)^(error:|dure:|critical |\\S+ is incompatible )");
 
   /** These commands are repeated until the cluster has reached the state that the page shows. */
   private static final Pattern READ_ONLY =

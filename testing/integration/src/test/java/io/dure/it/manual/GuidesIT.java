@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Follows the guides for developers, and causes the faults of the page on troubleshooting. */
 class GuidesIT {
   private static final String TROUBLESHOOTING = "operate/troubleshooting.md";
+  private static final String SCHEMAS = "develop/schemas.md";
 
   @TempDir Path directory;
 
@@ -93,6 +94,49 @@ class GuidesIT {
       } finally {
         program.destroyForcibly().waitFor();
       }
+    }
+  }
+
+  /** A second cluster stands for the other registry, and for the Kafka cluster that stores it. */
+  @Test
+  @Tag("soak")
+  void schemasEvolveAndMigrate() throws Exception {
+    String registry = "registry=127.0.0.1:0";
+    try (var old = ClusterFork.start(1, Files.createDirectory(directory.resolve("old")), registry);
+        var imported =
+            ClusterFork.start(1, Files.createDirectory(directory.resolve("imported")), registry);
+        var mirrored = ClusterFork.start(1, Files.createDirectory(directory.resolve("mirrored")))) {
+      Guide guide = guide(SCHEMAS, old.bootstrap());
+      Files.writeString(
+          directory.resolve("order.avsc"), guide.blocks("## The first schema", "json").getFirst());
+      Files.writeString(
+          directory.resolve("order-2.avsc"), guide.blocks("## Evolve it", "json").getFirst());
+      guide.follow("## The first schema");
+      guide.follow("## Evolve it");
+      guide.run(
+          "echo '[\"null\", \"Order\"]' > a.avsc; ./dure schema register 'a b/c' a.avsc --reference Order=orders-value",
+          "");
+      String subjects = guide.run("./dure schema list", "");
+
+      guide = guide(SCHEMAS, imported.bootstrap());
+      String urls =
+          "OLD=%s NEW=%2$s URL=%2$s\n"
+              .formatted(old.broker(1).registry(), imported.broker(1).registry());
+      guide.run(urls + guide.blocks("## Migrate from another registry", "sh").getFirst(), "");
+      assertThat(guide.run("./dure schema list", "")).isEqualTo(subjects);
+      guide.run(urls + guide.blocks("## After a loss of schemas", "sh").getFirst(), "");
+      assertThat(guide.run("echo {} > b.json; ./dure schema register b-key b.json", ""))
+          .contains("ID 1000001");
+
+      guide.run("./dure config set topic _schemas registry.enable=false -b " + old.bootstrap(), "");
+      guide = guide(SCHEMAS, mirrored.bootstrap());
+      guide.run("./dure mirror create old --from " + old.bootstrap(), "");
+      guide.awaitOutput("./dure mirror promote old --yes", "");
+      guide.run("./dure schema list", "error: ...registry.enable...");
+      assertThat(guide.run("./dure consume orders --to-end", "")).isEqualTo("\0\0\0\0\1T\n");
+      guide.follow("## Migrate from another registry");
+      assertThat(guide.run("./dure schema list", "")).isEqualTo(subjects);
+      guide.run("./dure consume orders --to-end", "{\"id\":42}");
     }
   }
 

@@ -53,6 +53,7 @@ final class InterfaceSamples {
           "client list",
           "client describe --user ANONYMOUS",
           "client disconnect --client-id absent");
+      schemas(dure);
       groups(dure, cluster, client);
       queues(dure, cluster);
       dure.sample(
@@ -81,6 +82,20 @@ final class InterfaceSamples {
           "profile create test");
       local.sample("profile use test", "profile list", "profile show test", "profile delete test");
     }
+  }
+
+  private static void schemas(InterfaceRecorder dure) throws Exception {
+    Path size =
+        Files.writeString(
+            dure.directory().resolve("size.avsc"),
+            "{\"type\": \"enum\", \"name\": \"Size\", \"symbols\": [\"S\"]}");
+    Path sizes = Files.writeString(dure.directory().resolve("sizes.avsc"), "[\"null\", \"Size\"]");
+    dure.sample(
+        "schema register size " + size,
+        "schema check size " + size,
+        "schema register orders " + sizes + " --reference Size=size",
+        "schema list",
+        "schema show orders");
   }
 
   private static void groups(InterfaceRecorder dure, ClusterFork cluster, BackupClient client)

@@ -1,0 +1,53 @@
+package io.dure.cli.schema;
+
+import io.dure.admin.RegistryClient;
+import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.Topics;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.errors.AuthorizationException;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** The cluster and the subject of a command. */
+final class SubjectOptions {
+  @Mixin ClusterOptions cluster = new ClusterOptions();
+
+  @Parameters(
+      paramLabel = "SUBJECT",
+      description = "Subject, or a topic for its subject TOPIC-value.")
+  String name = "";
+
+  RegistryClient registry() {
+    return cluster.connection().registry();
+  }
+
+  /**
+   * Returns the subject that the name denotes. An existing subject takes precedence over a topic,
+   * so that every subject can be named.
+   */
+  String subject() throws ExecutionException, InterruptedException {
+    if (hasSuffix(name) || exists(name)) {
+      return name;
+    }
+    String ofValues = name + "-value";
+    if (exists(ofValues)) {
+      return ofValues;
+    }
+    try (Admin admin = cluster.connection().admin()) {
+      return Topics.names(admin).contains(name) ? ofValues : name;
+    }
+  }
+
+  static boolean hasSuffix(String subject) {
+    return subject.endsWith("-value") || subject.endsWith("-key");
+  }
+
+  private boolean exists(String subject) {
+    try {
+      return !registry().versions(subject).isEmpty();
+    } catch (AuthorizationException denied) {
+      return false; // the command's own request reports the denial
+    }
+  }
+}

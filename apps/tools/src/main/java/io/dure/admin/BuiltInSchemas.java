@@ -1,0 +1,89 @@
+package io.dure.admin;
+
+import io.dure.rpc.RegistryQuery;
+import io.dure.rpc.RegistryResponse.Entry;
+import io.dure.rpc.RegistryResponse.Failure;
+import io.dure.rpc.RegistrySchema;
+import io.dure.rpc.RegistrySchema.Reference;
+import io.dure.schema.BuiltInRegistry;
+import io.dure.schema.SchemaId;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.function.Function;
+import org.apache.kafka.common.errors.AuthorizationException;
+
+/** Looks up the schemas of records in the built-in registry. Thread-safe. */
+public final class BuiltInSchemas implements BuiltInRegistry {
+  private static final int MAX_REFERENCES = 100;
+  private static final int MAX_REFERENCE_CHARS = 4 << 20;
+
+  private final RegistryClient client;
+  private final Function<Failed, Lookup> unknownOutage;
+  private volatile boolean hasSchemas;
+
+  /**
+   * @param unknownOutage decides the result of an outage while the cluster may have no schemas
+   */
+  public BuiltInSchemas(RegistryClient client, Function<Failed, Lookup> unknownOutage) {
+    this.client = client;
+    this.unknownOutage = unknownOutage;
+  }
+
+  @Override
+  public Optional<Integer> latest(String subject) {
+    return client.latest(subject).map(Entry::id);
+  }
+
+  @Override
+  public Lookup schema(SchemaId id) {
+    RegistryQuery query =
+        id.guid()
+            .<RegistryQuery>map(guid -> new RegistryQuery.GetByGuid(guid.toString(), true))
+            .orElseGet(() -> new RegistryQuery.GetById(id.number(), Optional.empty(), true));
+    try {
+      Optional<Entry> entry = client.find(query, Entry.class);
+      hasSchemas = hasSchemas || entry.isPresent() || client.subjects("", true).anyMatch(_ -> true);
+      return entry.map(this::withReferences).orElseGet(() -> new Missing(!hasSchemas));
+    } catch (RuntimeException e) {
+      int code =
+          switch (e) {
+            case RegistryClient.Failed failed -> failed.code;
+            case AuthorizationException _ -> Failure.FORBIDDEN;
+            default -> Failure.TIMEOUT;
+          };
+      if (code == Failure.STORE_FAILED && !hasSchemas) {
+        return new Missing(true); // another registry or a mirror owns the topic
+      }
+      var failure = new Failed(String.valueOf(e.getMessage()), code >= Failure.STORE_FAILED);
+      return hasSchemas || !failure.affectsAll() ? failure : unknownOutage.apply(failure);
+    }
+  }
+
+  private Lookup withReferences(Entry entry) {
+    var texts = new LinkedHashMap<String, String>();
+    addReferences(entry.schema(), new HashSet<>(), texts);
+    return new Found(entry.id(), entry.schema().type(), entry.schema().text(), texts);
+  }
+
+  private void addReferences(
+      RegistrySchema schema, Set<String> seen, SequencedMap<String, String> texts) {
+    for (Reference it : schema.references()) {
+      // An Avro schema may define several of the referenced names, but can be parsed only once.
+      if (!seen.add(schema.type().equals("AVRO") ? it.version() + " " + it.subject() : it.name())) {
+        continue;
+      }
+      if (seen.size() > MAX_REFERENCES
+          || texts.values().stream().mapToLong(String::length).sum() > MAX_REFERENCE_CHARS) {
+        throw new RegistryClient.Failed(
+            new Failure(Failure.TOO_LARGE, "the schema has over 100 references or 4 MiB of them"));
+      }
+      var query = new RegistryQuery.GetVersion(it.subject(), it.version(), true, true);
+      RegistrySchema referenced = client.read(query, Entry.class).schema();
+      addReferences(referenced, seen, texts);
+      texts.putIfAbsent(it.name(), referenced.text());
+    }
+  }
+}

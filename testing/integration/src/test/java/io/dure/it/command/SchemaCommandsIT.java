@@ -1,0 +1,134 @@
+package io.dure.it.command;
+
+import static io.dure.it.fixture.SecureFork.assertSuccess;
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.it.fixture.ClusterFork;
+import io.dure.it.fixture.DureProcess;
+import io.dure.it.fixture.DureProcess.Result;
+import io.dure.it.fixture.SecureFork;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Uses the built-in schema registry with the commands and the console. */
+@Tag("soak")
+class SchemaCommandsIT {
+  private static final String ORDER =
+      "{\"type\": \"record\", \"name\": \"Order\",\r\n\"fields\": [{\"name\": \"id\", \"type\": \"long\"}%s]}";
+
+  @TempDir Path directory;
+  private String bootstrap = "";
+
+  @Test
+  void binaryDataIsCopiedUnchangedWithoutSchemas() throws Exception {
+    try (var cluster = ClusterFork.start(1, directory)) {
+      bootstrap = cluster.bootstrap();
+      String data = "\0\0\0\0\1binary\n";
+      assertSuccess(DureProcess.run(bootstrap, data, "produce", "raw", "--create"));
+
+      assertThat(dure("consume raw --to-end")).isEqualTo(new Result(0, data, ""));
+      assertThat(dure("consume raw --to-end -o json").out()).doesNotContain("Schema");
+      assertThat(dure("consume raw --to-end --grep absent").errors())
+          .contains("a schema ID was not decoded");
+      assertThat(dure("topic list --internal").out()).doesNotContain("_schemas");
+    }
+  }
+
+  @Test
+  void checkDistinguishesIncompatibleFilesFromErrors() throws Exception {
+    try (var cluster = ClusterFork.start(1, directory)) {
+      bootstrap = cluster.bootstrap();
+      Files.writeString(directory.resolve("v1.AVSC"), ORDER.formatted(""), UTF_16);
+      Files.writeString(directory.resolve("bom.json"), "\ufeff" + ORDER.formatted(""));
+      Files.writeString(
+          directory.resolve("v2.avsc"),
+          ORDER.formatted(", {\"name\": \"tip\", \"type\": \"int\"}"));
+      Files.writeString(directory.resolve("broken.avsc"), "{\"type\": ");
+      assertSuccess(dure("topic create orders"));
+
+      assertThat(dure("schema register orders v1.AVSC").out())
+          .isEqualTo("registered orders-value version 1 with ID 1\n");
+      assertThat(dure("schema register orders bom.json -o json").out())
+          .contains("\"version\":1", "\"created\":false");
+      Result incompatible = dure("schema check orders v2.avsc");
+      assertThat(incompatible.status()).isOne();
+      assertThat(incompatible.out()).contains("tip", "version 1", "default");
+      assertThat(dure("schema check orders broken.avsc").status()).isEqualTo(2);
+      assertThat(dure("schema check other broken.avsc").status()).isEqualTo(2);
+      assertThat(dure("schema check orders missing.avsc").status()).isEqualTo(2);
+
+      assertThat(dure("schema register orders v2.avsc --compatibility full").status()).isOne();
+      assertThat(dure("schema show orders").errors()).contains("compatibility BACKWARD");
+      assertSuccess(dure("schema register orders v2.avsc --compatibility none"));
+      assertThat(dure("schema show orders --version 1").out())
+          .isEqualTo(dure("schema show 1").out())
+          .contains("Order")
+          .doesNotContain("tip");
+    }
+  }
+
+  @Test
+  @Tag("check")
+  void eachUserDecodesOnlyWithPermittedSchemas() throws Exception {
+    try (var cluster =
+        SecureFork.start(1, directory, "--console", "127.0.0.1:0", "--registry", "127.0.0.1:0")) {
+      Path file = Files.writeString(directory.resolve("order.avsc"), ORDER.formatted(""));
+      cluster.create("ann", "--read", "copy", "--read", "orders");
+      cluster.create("bob", "--read", "copy");
+      assertSuccess(cluster.dure("admin", "", "schema", "register", "orders-value", "" + file));
+      assertSuccess(
+          cluster.dure(
+              "admin", "{\"id\": 7}", "produce", "copy", "--create", "--value-schema", "orders"));
+
+      assertThat(cluster.dure("ann", "", "consume", "copy", "--to-end").out())
+          .isEqualTo("{\"id\":7}\n");
+      assertThat(cluster.dure("bob", "", "consume", "copy", "--to-end").out())
+          .doesNotContain("\"id\"");
+      assertThat(cluster.dure("bob", "", "schema", "list").out()).doesNotContain("orders");
+      assertThat(cluster.dure("ann", "", "schema", "register", "orders", "" + file).errors())
+          .contains("acl add ann");
+
+      // The order matters: the first user's schema is in the broker's cache afterward.
+      String records = cluster.broker(1).console() + "/api/records?topic=copy";
+      assertThat(get(records, cluster.settings("ann"))).contains("valueDecoded");
+      assertThat(get(records, cluster.settings("bob")))
+          .contains("valueSize")
+          .doesNotContain("valueDecoded");
+
+      for (String user : List.of("admin", "ann")) {
+        Map<String, String> client = cluster.settings(user);
+        assertThat(get(client.get("schema.registry.url") + "/subjects", client))
+            .contains("orders-value");
+      }
+    }
+  }
+
+  private Result dure(String line) throws Exception {
+    return DureProcess.runIn(directory, bootstrap, "", line.split(" "));
+  }
+
+  /** Sends a request with the registry login of a client file, which the console accepts too. */
+  private static String get(String url, Map<String, String> client) throws Exception {
+    byte[] login = client.getOrDefault("basic.auth.user.info", "").getBytes(UTF_8);
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(url))
+            .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login))
+            .header("X-Dure-Console", "1")
+            .build();
+    try (var http = HttpClient.newHttpClient()) {
+      return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+    }
+  }
+}
