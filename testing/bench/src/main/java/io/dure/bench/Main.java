@@ -23,10 +23,12 @@ import picocli.CommandLine.Option;
       Tiering.class,
       DistantStore.class,
       Large.class,
+      RegistryLoads.class,
       CommandLine.HelpCommand.class
     },
     footer = "%nWithout clients: ./dev bench controller, and ./dev bench micro.",
-    synopsisSubcommandLabel = "(compare | load | cost | mirror | backup | tiered | store | large)")
+    synopsisSubcommandLabel =
+        "(compare | load | cost | mirror | backup | tiered | store | large | registry)")
 final class Main {
   static final Map<String, Object> ACKS_ALL = Map.of("acks", "all");
 
