@@ -4,6 +4,7 @@ import static io.dure.text.Json.object;
 
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.FailureText;
+import io.dure.cli.client.FullTeam;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.RestoringTopics;
 import io.dure.cli.client.Topics;
@@ -37,6 +38,8 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.header.Header;
@@ -358,9 +361,18 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
     }
   }
 
-  private String reason(ExecutionException failure) {
-    if (topicMissing && isCausedBy(failure, UnknownTopicOrPartitionException.class)) {
+  private String reason(ExecutionException failure) throws InterruptedException {
+    if (topicMissing
+        && (isCausedBy(failure, UnknownTopicOrPartitionException.class)
+            || isCausedBy(failure, PolicyViolationException.class))) {
       return "the broker did not create topic " + topic + "; add --create to create it";
+    }
+    Optional<String> full =
+        isCausedBy(failure, RetriableException.class)
+            ? FullTeam.explain(cluster, topic)
+            : Optional.empty();
+    if (full.isPresent()) {
+      return full.get();
     }
     // A producer without write permission on any topic is denied a producer ID.
     return FailureText.of(

@@ -91,6 +91,11 @@ class TeamsIT {
           assertThat(awaitOutput(cluster, "web-api", "team show web", "has reached its limit"))
               .contains("web.clicks");
           assertThat(dure(cluster, "admin", "doctor").out()).contains("Team web stores");
+          assertThat(
+                  cluster
+                      .dure("ann", "late\n", "produce", "web.clicks", "--timeout", "3s")
+                      .errors())
+              .contains("Team web stores");
           pay.send(new ProducerRecord<>("pay.orders", VALUE)).get();
           open.commitTransaction();
           assertThat(run(cluster, "ann", "client list")).contains("web-api").doesNotContain("bob");
