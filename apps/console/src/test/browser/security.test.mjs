@@ -87,6 +87,14 @@ export default async function ({page, broker: shared, startBroker, check, until,
   check('no command is shown for a name that it would read as a prefix', await dialog.locator('.no-command').isVisible() && !await dialog.locator('.command').isVisible());
   await submit();
 
+  // Teams, which the console cannot create
+  await tab('Teams');
+  await shows('there are no teams', page.getByText('No teams.'));
+  const team = {name: 'web', prefix: 'web.', members: 2, partitions: 6, limits: {partitions: 300}, rules: ['replicas>=3']};
+  await page.route('**/api/security/teams*', (route) => route.fulfill({json: {total: 1, from: 0, page: 100, teams: [team]}}));
+  await shows('a team is listed with its limit', rows.getByText('6 / 300'));
+  await page.unroute('**/api/security/teams*');
+
   // Quotas
   await tab('Quotas');
   await click('Set a quota');
@@ -126,7 +134,7 @@ export default async function ({page, broker: shared, startBroker, check, until,
   check('the view is not offered', await page.locator('#to-security').count() === 0);
   await send('admin', 'secret', 'security/acls/add', {principal: 'User:ann', operation: 'DESCRIBE', type: 'CLUSTER'});
   await shows('DESCRIBE on the cluster shows the users', rows.getByText('ann'));
-  check('changes and quotas are not offered', await page.locator('main button').count() === 0 && await page.locator('.tabs a').count() === 2);
+  check('changes and quotas are not offered', await page.locator('main button').count() === 0 && await page.locator('.tabs a').count() === 3);
   check('a change is denied', (await send('ann', NEW_PASSWORD, 'security/acls/add', {principal: 'User:ann', admin: true})).status === 403);
   await page.locator('#to-denials').click();
   await shows('the denial has a suggestion', page.getByText('./dure acl add ann write topic orders'));

@@ -2,6 +2,7 @@ package io.dure.it.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.it.fixture.DureProcess;
 import io.dure.it.fixture.DureProcess.Result;
 import io.dure.it.fixture.SecureFork;
 import java.io.IOException;
@@ -91,10 +92,16 @@ class TeamsIT {
           assertThat(awaitOutput(cluster, "web-api", "team show web", "has reached its limit"))
               .contains("web.clicks");
           assertThat(dure(cluster, "admin", "doctor").out()).contains("Team web stores");
+          String[] produce = {
+            "produce",
+            "web.clicks",
+            "--timeout",
+            "8s",
+            "--command-config",
+            cluster.client("ann").toString()
+          };
           assertThat(
-                  cluster
-                      .dure("ann", "late\n", "produce", "web.clicks", "--timeout", "3s")
-                      .errors())
+                  DureProcess.runWithDefaultTimeout(cluster.address(1), "late\n", produce).errors())
               .contains("Team web stores");
           pay.send(new ProducerRecord<>("pay.orders", VALUE)).get();
           open.commitTransaction();
