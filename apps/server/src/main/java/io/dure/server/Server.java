@@ -148,7 +148,7 @@ final class Server {
     DirectoryWatch.start(disk.directory(), this::onDirectoryDisplaced);
     DivergedMarker.rejectIfPresent(disk, disk.path());
     security = ServerSecurity.open(config, disk, directoryRecord, clock);
-    listeners = new ServerListeners(config, new NodeUsers(() -> node), clock);
+    listeners = new ServerListeners(config, new NodeUsers(() -> node, clock), clock);
     registry =
         new NodeRegistry(
             new ConsoleAccess(config, listeners.securities(), listeners.users()),

@@ -1,5 +1,10 @@
 package io.dure.broker;
 
+import io.dure.security.ScramMechanism;
+import io.dure.security.ScramCredential;
+import io.dure.metadata.PasswordChange;
+import io.dure.rpc.PasswordAdminRequest.DescribePassword;
+import io.dure.rpc.PasswordAdminRequest.ChangePassword;
 import static io.dure.broker.AuthorizationFixture.GROUP;
 import static io.dure.broker.AuthorizationFixture.TOPIC;
 import static io.dure.broker.GroupPermissions.group;
@@ -175,6 +180,8 @@ final class AdminExamples {
         of(_ -> new AdminRequest.CreateJoinToken(45, Optional.of(2)), alter),
         of(_ -> new AdminRequest.GiveUpRecords(SELF, TOPIC, 0, 5, 7), alter),
         of(_ -> new AdminRequest.ListJoinTokens(), alter),
+ of(_ -> new DescribePassword("ann"), describe),
+ of(AdminExamples::rotatePassword, alter),
         of(_ -> new AdminRequest.RevokeJoinToken("0123456789abcdef", Optional.empty()), alter),
         of(_ -> new AdminRequest.DescribeAuthorities(), describe),
         of(_ -> new AdminRequest.AddAuthority(), alter),
@@ -304,6 +311,15 @@ final class AdminExamples {
           new MetadataRecord.QuotaChanged(user, "producer_byte_rate", Optional.of(1e6)));
       return request;
     };
+  }
+
+  private static AdminRequest<?> rotatePassword(AuthorizationFixture fixture) {
+    var current = new ScramCredential("salt", "AAAA", "AAAA", 4_096);
+    var next = new ScramCredential("salt", "BBBB", "BBBB", 4_096);
+    fixture.cluster.write(
+        FeatureLevel.RELEASE_0_5.record(),
+        new MetadataRecord.ScramCredentialChanged("bob", ScramMechanism.SHA_256, Optional.of(current)));
+    return new ChangePassword(new PasswordChange.Rotate("bob", Map.of(ScramMechanism.SHA_256, next), 60_000));
   }
 
   /** Returns a doctor that finds a stuck group. */

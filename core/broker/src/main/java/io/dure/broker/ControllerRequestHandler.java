@@ -118,6 +118,9 @@ public final class ControllerRequestHandler {
                 new Command.ChangeTeam(request.change()),
                 decided -> respond.accept(decided.map(ControllerRequestHandler::teamDecision))));
     handlers.register(
+        PeerRequest.DecidePasswordChange.class,
+        (request, respond) -> execute(new Command.ChangePassword(request.change()), respond));
+    handlers.register(
         BackupRequest.Change.class,
         (request, respond) -> execute(new Command.ChangeBackup(request.change()), respond));
     handlers.register(
@@ -165,7 +168,7 @@ public final class ControllerRequestHandler {
   private static PeerRequest.Outcome outcome(CommandResult decided) {
     CommandResult.Result result =
         decided instanceof CommandResult.DeletedTopicsChanged
-                || decided instanceof CommandResult.BackupChanged
+                || decided instanceof CommandResult.BackupChanged || decided instanceof CommandResult.SecurityChanged
                 || decided instanceof CommandResult.TeamDecided
             ? CommandResult.Result.DONE
             : ControllerErrors.of(decided);

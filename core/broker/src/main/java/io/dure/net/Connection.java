@@ -526,6 +526,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
     @Override
     public void onAuthenticated(Session session, String clientId) {
       client.setPrincipal(session.principal());
+      client.setPasswordId(session.passwordId());
       admission.liftPreAuthLimits();
       client.setClientId(clientId);
     }

@@ -25,6 +25,7 @@ final class ConnectionClient {
   private ClientSoftware software = ClientSoftware.UNKNOWN;
 
   private String clientId = "";
+  private int passwordId;
   private ClientActivity activity = ClientActivity.NONE;
 
   /** Whether {@link #activity} belongs to the current values. */
@@ -48,6 +49,11 @@ final class ConnectionClient {
   void setPrincipal(String sender) {
     isLinked &= sender.equals(principal);
     principal = sender;
+  }
+
+  void setPasswordId(int id) {
+    isLinked &= id == passwordId;
+    passwordId = id;
   }
 
   ClientSoftware software() {
@@ -81,6 +87,7 @@ final class ConnectionClient {
     if (!isClosed && !isLinked) {
       activity.close();
       activity = sink.onConnected(source(principal, clientId), disconnect);
+      activity.onLogin(passwordId);
       isLinked = true;
     }
   }

@@ -19,7 +19,7 @@ import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.Scra
  * password, which is sufficient to authenticate; the stored keys are not.
  */
 public final class ScramKeys {
-  private static final int ITERATIONS = 8_192;
+  public static final int ITERATIONS = 8_192;
   private static final int SALT_BITS = 130;
 
   private ScramKeys() {}

@@ -8,6 +8,14 @@ package io.dure.security;
  */
 public record ScramCredential(String salt, String storedKey, String serverKey, int iterations) {
   /**
+   * Returns a number by which a broker remembers which password a login has used. It is never 0,
+   * which stands for a login without a stored password.
+   */
+  public int id() {
+    return storedKey.hashCode() | 1;
+  }
+
+  /**
    * Omits the keys, which would allow an attacker to guess passwords offline or impersonate the
    * broker.
    */

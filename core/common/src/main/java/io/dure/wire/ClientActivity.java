@@ -30,6 +30,11 @@ public interface ClientActivity {
     return name.length() <= MAX_NAME_LENGTH ? name : name.substring(0, MAX_NAME_LENGTH);
   }
 
+  /**
+   * @param passwordId the ID of the stored password that the client has proved, or 0
+   */
+  default void onLogin(int passwordId) {}
+
   default void onRequest(RequestKind kind, int bytes) {}
 
   default void onResponse(long bytes) {}

@@ -1,5 +1,6 @@
 package io.dure.metadata;
 
+import io.dure.security.PreviousPassword;
 import io.dure.base.SortedTree;
 import io.dure.security.ScramCredential;
 import io.dure.security.ScramMechanism;
@@ -14,7 +15,7 @@ public final class CredentialsImage {
   static final CredentialsImage EMPTY =
       new CredentialsImage(SortedTree.empty(Comparator.<String>naturalOrder()));
 
-  private record User(String name, Map<ScramMechanism, ScramCredential> credentials) {}
+  private record User(String name, Map<ScramMechanism, ScramCredential> credentials, Optional<PreviousPassword> previous) {}
 
   private final SortedTree<String, User> users;
 
@@ -31,11 +32,24 @@ public final class CredentialsImage {
     return users.get(user).map(User::credentials).orElse(Map.of());
   }
 
+  /** Returns the password that the user's last rotation replaced, which may have expired. */
+  public Optional<PreviousPassword> previous(String user) {
+    return users.get(user).flatMap(User::previous);
+  }
+
   /** Returns the sorted names of all users that have a credential. */
   public List<String> users() {
     return users.values().stream().map(User::name).toList();
   }
 
+  CredentialsImage with(String user, Optional<PreviousPassword> previous) {
+    return users
+        .get(user)
+        .map(it -> new CredentialsImage(users.with(user, new User(user, it.credentials, previous))))
+        .orElse(this);
+  }
+
+  /** Also removes the previous password, so that any change of a credential revokes it. */
   CredentialsImage with(String user, ScramMechanism mechanism, Optional<ScramCredential> now) {
     Map<ScramMechanism, ScramCredential> credentials = new EnumMap<>(ScramMechanism.class);
     credentials.putAll(of(user));
@@ -44,7 +58,7 @@ public final class CredentialsImage {
     return new CredentialsImage(
         credentials.isEmpty()
             ? users.without(user)
-            : users.with(user, new User(user, Map.copyOf(credentials))));
+            : users.with(user, new User(user, Map.copyOf(credentials), Optional.empty())));
   }
 
   void addRecords(List<MetadataRecord> records) {
@@ -55,6 +69,9 @@ public final class CredentialsImage {
                 records.add(
                     new MetadataRecord.ScramCredentialChanged(
                         user.name(), mechanism, Optional.of(credential))));
+      }
+      if (user.previous().isPresent()) {
+        records.add(new MetadataRecord.PreviousPasswordChanged(user.name(), user.previous()));
       }
     }
   }

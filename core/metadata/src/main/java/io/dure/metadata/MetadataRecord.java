@@ -1,5 +1,6 @@
 package io.dure.metadata;
 
+import io.dure.security.PreviousPassword;
 import io.dure.base.Endpoint;
 import io.dure.base.FeatureRange;
 import io.dure.base.Incarnation;
@@ -69,6 +70,7 @@ public sealed interface MetadataRecord {
       case ConfigChanged r -> FeatureLevel.ofSetting(r.key(), r.value());
       case OfTeam _ -> FeatureLevel.RELEASE_0_5;
       case RetentionPaused _ -> FeatureLevel.RELEASE_0_5;
+      case PreviousPasswordChanged _ -> FeatureLevel.RELEASE_0_5;
     };
   }
 
@@ -243,7 +245,13 @@ public sealed interface MetadataRecord {
   /** An ACL was deleted. */
   record AclDeleted(Acl acl) implements MetadataRecord {}
 
-  /** A user's credential for one mechanism; an empty credential removes it. */
+  /** Follows the user's new credentials in the same batch; an empty password ends the overlap. */
+  @Id(78)
+  record PreviousPasswordChanged(String user, Optional<PreviousPassword> password) implements Tagged {}
+
+  /**
+   * A user's credential for one mechanism; an empty credential removes it. Either removes the user's previous password.
+   */
   record ScramCredentialChanged(
       String user, ScramMechanism mechanism, Optional<ScramCredential> credential)
       implements MetadataRecord {}

@@ -1,5 +1,6 @@
 package io.dure.metadata;
 
+import io.dure.security.PreviousPassword;
 import io.dure.base.HeapSize;
 import io.dure.base.TopicId;
 import io.dure.metadata.team.Team;
@@ -54,6 +55,7 @@ public final class MetadataSize {
       for (ScramCredential credential : image.credentials().of(user).values()) {
         bytes += ofCredential(user, Optional.of(credential));
       }
+      bytes += ofPrevious(user, image.credentials().previous(user));
     }
     for (var quotas : image.quotas().all()) {
       bytes += quotas.values().size() * ofQuota(quotas.entity());
@@ -161,6 +163,8 @@ public final class MetadataSize {
       case MetadataRecord.ScramCredentialChanged r ->
           ofCredential(r.user(), r.credential())
               - ofCredential(r.user(), image.credentials().of(r.mechanism(), r.user()));
+      case MetadataRecord.PreviousPasswordChanged r ->
+          ofPrevious(r.user(), r.password()) - ofPrevious(r.user(), image.credentials().previous(r.user()));
       case MetadataRecord.QuotaChanged r -> {
         boolean existed = image.quotas().of(r.entity()).containsKey(r.key());
         yield ((r.value().isPresent() ? 1 : 0) - (existed ? 1 : 0)) * ofQuota(r.entity());
@@ -205,6 +209,13 @@ public final class MetadataSize {
     return credential
         .map(c -> 2 * ENTRY_BYTES + ofText(user) + ofText(c.salt() + c.storedKey() + c.serverKey()))
         .orElse(0L);
+  }
+
+  private static long ofPrevious(String user, Optional<PreviousPassword> password) {
+    return password.stream()
+        .flatMap(it -> it.credentials().values().stream())
+        .mapToLong(it -> ofCredential(user, Optional.of(it)))
+        .sum();
   }
 
   private static long ofQuota(QuotaEntity entity) {

@@ -18,6 +18,7 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
         ClientAdminRequest,
         MirrorAdminRequest,
         TeamAdminRequest,
+        PasswordAdminRequest,
         RegistryRequest,
         AdminRequest.NodeRequest,
         AdminRequest.DescribeLagHistory,

@@ -52,6 +52,8 @@ public sealed interface ClientAdminRequest<R> extends AdminRequest<R> {
     ACTIVE,
     /** The clients with a recent error that is not routine. */
     FAILING,
+    /** The clients whose latest login, or an open connection, has the user's previous password. */
+    PREVIOUS_PASSWORD,
     /** All rows that have not been evicted. */
     ALL
   }

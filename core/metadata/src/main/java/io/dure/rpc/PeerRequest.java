@@ -1,5 +1,6 @@
 package io.dure.rpc;
 
+import io.dure.metadata.PasswordChange;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -290,6 +291,9 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
      */
     public record Response(Optional<RegistryResponse> result, boolean mayHaveChanged) {}
   }
+  /** Requests that the controller begin or finish the rotation of a password. */
+  @Id(260)
+  record DecidePasswordChange(PasswordChange change) implements PeerRequest<Outcome> {}
 
   /** The result of a controller command. */
   record Outcome(short errorCode, Optional<String> message) {}

@@ -137,6 +137,8 @@ final class Examples {
       dure user list
       dure user show billing
       dure user password billing
+      dure user rotate billing --overlap 7d
+      dure user rotate billing --finish
       dure user delete billing
       dure acl list --topic orders
       dure acl add billing --read orders 'payments-*' --group billing

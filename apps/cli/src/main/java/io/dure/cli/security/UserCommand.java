@@ -1,5 +1,8 @@
 package io.dure.cli.security;
 
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import java.util.LinkedHashMap;
 import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
@@ -37,9 +40,10 @@ import picocli.CommandLine.Parameters;
       UserCommand.ListAll.class,
       UserCommand.Show.class,
       UserPasswordCommand.class,
+      UserRotateCommand.class,
       UserCommand.Delete.class
     },
-    synopsisSubcommandLabel = "(create | list | show | password | delete)")
+    synopsisSubcommandLabel = "(create | list | show | password | rotate | delete)")
 public final class UserCommand {
   private UserCommand() {}
 
@@ -113,8 +117,11 @@ public final class UserCommand {
           throw new CommandException(noSuchUser(name));
         }
         TerminalOutput output = TerminalOutput.standard();
+        Optional<PasswordOverlap> overlap = mechanisms.isPresent() ? overlap() : Optional.empty();
         if (cluster.json()) {
-          output.line(Json.write(asMap(name, mechanisms.orElse(List.of()), rules)));
+          var fields = new LinkedHashMap<>(asMap(name, mechanisms.orElse(List.of()), rules));
+          fields.put("previousPassword", overlap.map(PasswordOverlap::asMap));
+          output.line(Json.write(fields));
           return 0;
         }
         output.line(
@@ -123,6 +130,7 @@ public final class UserCommand {
                     .map(by -> "  authenticates with " + String.join(", ", by))
                     .orElse(
                         "  has no password in this cluster, but may authenticate by other means"));
+        overlap.ifPresent(it -> it.lines().forEach(output::line));
         if (rules.isEmpty()) {
           output.line("all operations are allowed because ACLs are disabled");
           return 0;
@@ -139,6 +147,15 @@ public final class UserCommand {
           all.print(output);
         }
         return 0;
+      }
+    }
+
+    private Optional<PasswordOverlap> overlap() throws ExecutionException, InterruptedException {
+      try {
+        return PasswordOverlap.find(cluster.connection().dureAdmin(), name);
+      } catch (UnsupportedVersionException _) {
+        // Apache Kafka and earlier releases have one password for a user.
+        return Optional.empty();
       }
     }
   }

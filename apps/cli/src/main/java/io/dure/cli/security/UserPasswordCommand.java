@@ -49,6 +49,22 @@ final class UserPasswordCommand implements Callable<Integer> {
       local.get().change(password.password(), cluster);
       return 0;
     }
+    String result = "changed the password of %s; existing connections remain open".formatted(name);
+    change(cluster, name, password, fileOptions, result, (users, next) -> users.setPassword(name, next));
+    return 0;
+  }
+
+  /** Stores a password in the cluster. */
+  interface Store {
+    void store(ScramUsers users, String password) throws ExecutionException, InterruptedException;
+  }
+
+  /**
+   * Replaces the password of an existing user and its client files.
+   *
+   * @param result the first line of the output
+   */
+  static void change(ClusterOptions cluster, String name, PasswordOptions password, ClientFileOptions fileOptions, String result, Store store) throws Exception {
     try (Admin admin = cluster.connection().majorityAdmin()) {
       SaslListener port = SaslListener.find(cluster, admin);
       var users = new ScramUsers(admin);
@@ -56,7 +72,7 @@ final class UserPasswordCommand implements Callable<Integer> {
         throw new CommandException(UserCommand.noSuchUser(name));
       }
       ClientLogin login = port.login(cluster, name, password.password());
-      Optional<Path> own = cluster.settings().clientFile().filter(_ -> isCurrentUser());
+      Optional<Path> own = cluster.settings().clientFile().filter(_ -> cluster.settings().loginName().equals(Optional.of(name)));
       // The client file that commands detect automatically must receive the new password.
       Path usual =
           own.filter(_ -> cluster.selection().file().isEmpty())
@@ -65,10 +81,10 @@ final class UserPasswordCommand implements Callable<Integer> {
       ClientFiles files = fileOptions.of(name, usual);
       try (files) {
         files.prepare(login);
-        set(users, login, files);
+        set(users, login, files, store);
       }
       List<String> lines = new ArrayList<>();
-      lines.add("changed the password of %s; existing connections remain open".formatted(name));
+      lines.add(result);
       lines.addAll(ClientFileOptions.advice(files, login, password.isGenerated(), "topic list"));
       own.filter(file -> !files.isPropertiesFile(file))
           .ifPresent(file ->
@@ -82,22 +98,23 @@ final class UserPasswordCommand implements Callable<Integer> {
                   "client",
                   ClientFileOptions.asMap(files, login, password.isGenerated())),
               String.join(System.lineSeparator(), lines));
-      return 0;
-    }
-  }
+ } }
 
-  /** Returns whether the command is authenticated as the user whose password it changes. */
-  private boolean isCurrentUser() {
-    return cluster.settings().loginName().filter(name::equals).isPresent();
-  }
+  
 
   /** Sets the password and then publishes the files that contain it. */
   static void set(ScramUsers users, ClientLogin login, ClientFiles files)
       throws ExecutionException, InterruptedException, IOException {
+    set(users, login, files, (_, next) -> users.setPassword(login.user(), next));
+  }
+
+  private static void set(ScramUsers users, ClientLogin login, ClientFiles files, Store store)
+      throws ExecutionException, InterruptedException, IOException {
     try {
-      users.setPassword(login.user(), login.password());
-    } catch (ExecutionException failure) {
-      if (failure.getCause() instanceof RetriableException) {
+      store.store(users, login.password());
+    } catch (ExecutionException | RetriableException failure) {
+      Throwable cause = failure instanceof ExecutionException ? failure.getCause() : failure;
+      if (cause instanceof RetriableException) {
         String where =
             files
                 .keepPrepared()
@@ -106,7 +123,7 @@ final class UserPasswordCommand implements Callable<Integer> {
         throw new CommandException(
             ("cannot determine whether the password of %s was changed: %s%n%sRun the command"
                     + " again to be sure.")
-                .formatted(login.user(), failure.getCause().getMessage(), where));
+                .formatted(login.user(), cause.getMessage(), where));
       }
       throw failure;
     }

@@ -101,7 +101,7 @@ final class VoterDiscovery {
     settings.get().checkAgainst(interBroker());
     ListenerConfig controller = settings.get().read(voters.voters().getFirst().address());
     BrokerSecurity controllers =
-        listeners.controllerSecurity(controller, new NodeUsers(Optional::empty), clock);
+        listeners.controllerSecurity(controller, new NodeUsers(Optional::empty, clock), clock);
     if (voters.listsOtherNodes(identity.node())) {
       BrokerCredentialsCheck.checkUsable(controller.name(), controllers);
     }

@@ -1,5 +1,6 @@
 package io.dure.server.listener;
 
+import io.dure.base.Clock;
 import io.dure.base.Identity;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.CredentialsImage;
@@ -23,13 +24,15 @@ import java.util.function.Supplier;
  */
 public final class NodeUsers implements StoredPasswords {
   private final Supplier<Optional<Node>> node;
+  private final Clock clock;
 
   private record Names(CredentialsImage of, List<String> users) {}
 
   private volatile Names names = new Names(ClusterImage.EMPTY.credentials(), List.of());
 
-  public NodeUsers(Supplier<Optional<Node>> node) {
-    this.node = node;
+  public NodeUsers(Supplier<Optional<Node>> node, Clock clock) {
+ this.node = node;
+ this.clock = clock;
   }
 
   private ClusterImage image() {
@@ -39,6 +42,11 @@ public final class NodeUsers implements StoredPasswords {
   @Override
   public Optional<ScramCredential> of(ScramMechanism mechanism, String user) {
     return image().credentials().of(mechanism, user);
+  }
+
+  @Override
+  public Optional<ScramCredential> previous(ScramMechanism mechanism, String user) {
+    return image().credentials().previous(user).filter(it -> it.isValidAt(clock.wallMs())).map(it -> it.credentials().get(mechanism));
   }
 
   @Override

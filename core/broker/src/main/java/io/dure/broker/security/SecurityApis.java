@@ -67,6 +67,7 @@ public final class SecurityApis {
         .read(ApiKeys.RENEW_DELEGATION_TOKEN, Permission.NONE, DelegationTokenApis::renew)
         .read(ApiKeys.EXPIRE_DELEGATION_TOKEN, Permission.NONE, DelegationTokenApis::expire)
         .read(ApiKeys.DESCRIBE_DELEGATION_TOKEN, Permission.NONE, DelegationTokenApis::describe);
+    new PasswordRequests(cluster).addTo(table);
   }
 
   /** Returns the handler for an API that changes ACLs, which requires an authorizer. */

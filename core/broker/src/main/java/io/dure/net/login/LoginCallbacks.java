@@ -1,5 +1,8 @@
 package io.dure.net.login;
 
+import org.jspecify.annotations.Nullable;
+import javax.security.sasl.SaslException;
+import javax.security.sasl.SaslServer;
 import java.util.Optional;
 import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 
@@ -20,5 +23,15 @@ interface LoginCallbacks extends AuthenticateCallbackHandler {
   /** Returns the user that the client has named, if it exists. Another name may be a password. */
   default Optional<String> existingUser() {
     return Optional.empty();
+  }
+
+  /** Passes a token of the client to the server, and returns the server's next token. */
+  default byte @Nullable [] evaluate(SaslServer server, byte[] token) throws SaslException {
+    return server.evaluateResponse(token);
+  }
+
+  /** Returns the ID of the stored password that the client has proved, or 0. */
+  default int passwordId() {
+    return 0;
   }
 }

@@ -1,5 +1,9 @@
 package io.dure.net.login;
 
+import io.dure.net.login.UserPasswords.Verdict;
+import org.jspecify.annotations.Nullable;
+import javax.security.sasl.SaslException;
+import javax.security.sasl.SaslServer;
 import io.dure.security.ScramMechanism;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -21,6 +25,12 @@ final class PasswordCallbacks implements LoginCallbacks {
   private final boolean fromBroker;
   private String user = "";
   private boolean undecided;
+  private int plainPasswordId;
+
+  // Known after the first round of SCRAM.
+  private Optional<ScramCandidates> candidates = Optional.empty();
+  private byte[] clientFirst = {};
+  private byte[] serverFirst = {};
 
   /**
    * @param fromBroker whether the peer is a broker
@@ -53,20 +63,39 @@ final class PasswordCallbacks implements LoginCallbacks {
     switch (callback) {
       case NameCallback name -> user = String.valueOf(name.getDefaultName());
       case PlainAuthenticateCallback plain -> {
-        UserPasswords.Verdict verdict = passwords.check(user, plain.password());
-        undecided = verdict == UserPasswords.Verdict.UNDECIDED;
-        plain.authenticated(verdict == UserPasswords.Verdict.RIGHT);
+        UserPasswords.Result result = passwords.check(user, plain.password());
+        undecided = result.verdict() == Verdict.UNDECIDED;
+        plainPasswordId = result.passwordId();
+        plain.authenticated(result.verdict() == Verdict.RIGHT || result.verdict() == Verdict.PREVIOUS);
       }
       case DelegationTokenCredentialCallback
               _ -> {} // leave the owner unset: delegation tokens are not supported
       case ScramCredentialCallback scram -> {
         ScramMechanism hash = mechanism.scram().orElseThrow();
-        passwords
-            .credential(hash, user, fromBroker)
-            .ifPresentOrElse(scram::scramCredential, () -> undecided = true);
+        candidates = passwords.credential(hash, user, fromBroker);
+ candidates.ifPresentOrElse(scram::scramCredential, () -> undecided = true);
       }
       default -> throw new UnsupportedCallbackException(callback);
     }
+  }
+
+  @Override
+  public byte @Nullable [] evaluate(SaslServer server, byte[] token) throws SaslException {
+    if (candidates.isPresent()) {
+      candidates.get().choose(clientFirst, serverFirst, token);
+      return server.evaluateResponse(token);
+    }
+    byte[] challenge = server.evaluateResponse(token);
+    if (candidates.isPresent()) {
+      clientFirst = token;
+      serverFirst = challenge;
+    }
+    return challenge;
+  }
+
+  @Override
+  public int passwordId() {
+    return candidates.map(ScramCandidates::chosenId).orElse(plainPasswordId);
   }
 
   @Override

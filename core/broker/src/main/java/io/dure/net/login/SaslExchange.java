@@ -123,7 +123,7 @@ final class SaslExchange {
 
   private Result evaluate(byte[] token) {
     try {
-      byte[] next = Optional.ofNullable(server.evaluateResponse(token)).orElse(NOTHING);
+      byte[] next = Optional.ofNullable(callbacks.evaluate(server, token)).orElse(NOTHING);
       return server.isComplete() ? complete(next) : new Result.Challenge(next);
     } catch (SaslAuthenticationException e) {
       return failed(String.valueOf(e.getMessage()), e);
@@ -169,7 +169,7 @@ final class SaslExchange {
         lifetimeMs.isPresent()
             ? OptionalLong.of(clock.nowMs() + lifetimeMs.getAsLong())
             : OptionalLong.empty();
-    return new Result.Done(last, new Session(mechanism, user, endsMs), lifetimeMs.orElse(0));
+    return new Result.Done(last, new Session(mechanism, user, endsMs, callbacks.passwordId()), lifetimeMs.orElse(0));
   }
 
   /**

@@ -10,6 +10,11 @@ import java.util.UUID;
 public interface StoredPasswords {
   Optional<ScramCredential> of(ScramMechanism mechanism, String user);
 
+  /** Returns the user's credential from before a rotation, unless it has expired. */
+  default Optional<ScramCredential> previous(ScramMechanism mechanism, String user) {
+    return Optional.empty();
+  }
+
   /** Returns the sorted names of all users that have a credential. */
   List<String> users();
 

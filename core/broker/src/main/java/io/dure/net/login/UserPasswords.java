@@ -1,5 +1,7 @@
 package io.dure.net.login;
 
+import java.util.stream.Stream;
+import io.dure.net.login.ScramCandidates.Candidate;
 import io.dure.security.ScramMechanism;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -23,10 +25,18 @@ public final class UserPasswords {
   /** The result of a password check. */
   public enum Verdict {
     RIGHT,
+    /** The password from before a rotation, which is still valid. */
+    PREVIOUS,
     WRONG,
     /** The metadata has not been loaded yet and may contain this user. */
     UNDECIDED
   }
+
+  /**
+   * @param passwordId the {@linkplain io.dure.security.ScramCredential#id ID} of the stored
+   *     credential that matches, or 0
+   */
+  record Result(Verdict verdict, int passwordId) {}
 
   private final Map<String, String> configured;
   private final Optional<BrokerAccount> brokers;
@@ -65,7 +75,7 @@ public final class UserPasswords {
     return new UserPasswords(Map.of(), Optional.empty(), stored, List.of(Mechanism.PLAIN));
   }
 
-  private static ScramFormatter formatter(ScramMechanism mechanism)
+  static ScramFormatter formatter(ScramMechanism mechanism)
       throws GeneralSecurityException {
     return new ScramFormatter(
         org.apache.kafka.common.security.scram.internals.ScramMechanism.forMechanismName(
@@ -91,8 +101,18 @@ public final class UserPasswords {
     var keys = new StringBuilder();
     for (ScramMechanism mechanism : ScramMechanism.values()) {
       stored.of(mechanism, user).ifPresent(each -> keys.append(each.storedKey()).append(' '));
+      stored.previous(mechanism, user).ifPresent(each -> keys.append(each.storedKey()).append(' '));
     }
     return Optional.of(keys.toString());
+  }
+
+  /** Returns an ID of the user's current or previous stored password, or 0 without one. */
+  public int passwordId(String user, boolean isPrevious) {
+    return usable.stream()
+        .flatMap(it -> (isPrevious ? stored.previous(it, user) : stored.of(it, user)).stream())
+        .map(it -> it.id())
+        .findFirst()
+        .orElse(0);
   }
 
   /** Returns whether the user has a password that can be used with SCRAM. */
@@ -109,43 +129,55 @@ public final class UserPasswords {
   /** See {@link #check(String, char[])}. */
   public Verdict check(String user, String password) {
     try {
-      return check(user, password.toCharArray());
+      return check(user, password.toCharArray()).verdict();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("the SCRAM hash functions are not available", e);
     }
   }
 
   /** Checks a password against the user's usable credentials. Takes several milliseconds. */
-  Verdict check(String user, char[] password) throws GeneralSecurityException {
+  Result check(String user, char[] password) throws GeneralSecurityException {
     String given = new String(password);
     boolean right =
         Optional.ofNullable(configured.get(user)).filter(own -> same(own, given)).isPresent()
             || brokers
                 .filter(account -> account.user().equals(user) && same(account.password(), given))
                 .isPresent();
-    if (right) {
-      return Verdict.RIGHT;
+    if (right) { return new Result(Verdict.RIGHT, 0);
     }
     boolean hashed = false;
     for (ScramMechanism mechanism : usable) {
-      Optional<ScramCredential> credential = stored.of(mechanism, user).map(UserPasswords::decode);
-      if (credential.isPresent()) {
+      List<Candidate> candidates = candidates(mechanism, user);
+      if (!candidates.isEmpty()) {
         hashed = true;
-        if (matches(mechanism, credential.get(), given)) {
-          return Verdict.RIGHT;
+        byte[] key = storedKey(mechanism, candidates.getFirst().keys(), given);
+        for (int i = 0; i < candidates.size(); i++) {
+          if (MessageDigest.isEqual(key, candidates.get(i).keys().storedKey())) {
+            return new Result(i == 0 ? Verdict.RIGHT : Verdict.PREVIOUS, candidates.get(i).id());
+          }
         }
       }
     }
     if (!hashed) {
       for (ScramMechanism mechanism : mocks.mechanisms(user)) {
         if (usable.contains(mechanism)) {
-          matches(mechanism, mocks.of(mechanism, user), given);
+          storedKey(mechanism, mocks.of(mechanism, user), given);
         }
       }
     }
-    return hashed || configured.containsKey(user) || stored.isLoaded()
-        ? Verdict.WRONG
-        : Verdict.UNDECIDED;
+    boolean isDecided = hashed || configured.containsKey(user) || stored.isLoaded();
+    return new Result(isDecided ? Verdict.WRONG : Verdict.UNDECIDED, 0);
+  }
+
+  /**
+   * Returns the user's current credential and then any previous one, or nothing. The current one is
+   * read first, so that a concurrent rotation cannot hide the password that it replaces.
+   */
+  private List<Candidate> candidates(ScramMechanism mechanism, String user) {
+    return stored.of(mechanism, user).stream()
+        .flatMap(it -> Stream.concat(Stream.of(it), stored.previous(mechanism, user).stream()))
+        .map(it -> new Candidate(decode(it), it.id()))
+        .toList();
   }
 
   private static boolean same(String one, String other) {
@@ -153,16 +185,16 @@ public final class UserPasswords {
         one.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
   }
 
-  private static boolean matches(
+  /** Derives the stored key of a password with the salt of a credential. */
+  private static byte[] storedKey(
       ScramMechanism mechanism, ScramCredential credential, String password)
       throws GeneralSecurityException {
     if (password.isEmpty()) {
-      return false; // HMAC has no empty key, so no credential has an empty password
+      return new byte[0]; // HMAC has no empty key, so no credential has an empty password
     }
     ScramFormatter formatter = formatter(mechanism);
     byte[] salted = formatter.saltedPassword(password, credential.salt(), credential.iterations());
-    byte[] storedKey = formatter.storedKey(formatter.clientKey(salted));
-    return MessageDigest.isEqual(storedKey, credential.storedKey());
+    return formatter.storedKey(formatter.clientKey(salted));
   }
 
   // ---- SCRAM
@@ -174,15 +206,17 @@ public final class UserPasswords {
    *     which may differ from the stored password of the same user.
    * @return empty if the credential is not known yet
    */
-  Optional<ScramCredential> credential(ScramMechanism mechanism, String user, boolean fromBroker)
+  Optional<ScramCandidates> credential(ScramMechanism mechanism, String user, boolean fromBroker)
       throws GeneralSecurityException {
     // Computed for every user, so that the response time does not reveal which users exist.
     ScramCredential mock = mocks.of(mechanism, user);
-    Optional<ScramCredential> found = stored.of(mechanism, user).map(UserPasswords::decode);
+    List<Candidate> found = candidates(mechanism, user);
     if (isBroker(user) && (fromBroker || found.isEmpty())) {
-      return Optional.of(brokerCredentials(mechanism, mock));
+      found = List.of(new Candidate(brokerCredentials(mechanism, mock), 0));
+    } else if (found.isEmpty() && stored.isLoaded()) {
+      found = List.of(new Candidate(mock, 0));
     }
-    return found.isPresent() || !stored.isLoaded() ? found : Optional.of(mock);
+    return found.isEmpty() ? Optional.empty() : Optional.of(new ScramCandidates(mechanism, found.getFirst(), found.getLast()));
   }
 
   /**

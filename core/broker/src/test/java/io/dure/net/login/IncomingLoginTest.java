@@ -425,7 +425,7 @@ class IncomingLoginTest {
   @Test
   void reauthenticationRequiresSameUserAndMechanism() throws Exception {
     Logins logins = accounts.plain("carol", "c").logins();
-    var before = new Session(Mechanism.PLAIN, "alice", OptionalLong.of(5));
+    var before = new Session(Mechanism.PLAIN, "alice", OptionalLong.of(5), 0);
 
     IncomingLogin same = logins.renew(before);
     step(same, handshake("PLAIN", 1));

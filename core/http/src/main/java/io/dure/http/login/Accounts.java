@@ -11,6 +11,8 @@ public interface Accounts {
   /** The result of a password check. */
   enum Check {
     RIGHT,
+    /** The password from before a rotation, which is still valid. */
+    PREVIOUS,
     WRONG,
     /** This broker has not caught up with the metadata, which may contain the user. */
     UNDECIDED
@@ -22,11 +24,18 @@ public interface Accounts {
    */
   Check check(String user, String password);
 
+  /**
+   * Notes a successful login with a password.
+   *
+   * @param service the name of the port
+   */
+  default void onLogin(String user, Check check, String service, String host) {}
+
   /** Verifies a bearer token, and returns the result of each listener that accepts such tokens. */
   List<TokenCheck> checkToken(String token);
 
   /**
-   * Returns a string that changes whenever the user's password changes, or empty if the user does
+   * Returns a string that changes whenever the set of the user's valid passwords changes, or empty if the user does
    * not exist.
    */
   Optional<String> passwordVersion(String user);

@@ -87,7 +87,8 @@ public final class PasswordLogin {
             nowMs.getAsLong(),
             () -> accounts.check(user, password));
     return switch (check) {
-      case RIGHT -> {
+      case RIGHT, PREVIOUS -> {
+        accounts.onLogin(user, check, service, host);
         failures.succeeded(user, host);
         yield new Outcome.Right(version.orElse(""));
       }

@@ -1,5 +1,6 @@
 package io.dure.http.login;
 
+import java.util.Optional;
 import io.dure.http.login.Accounts.Check;
 import io.dure.text.Json;
 import java.util.LinkedHashMap;
@@ -20,33 +21,35 @@ final class RecentPasswords {
 
   private final String salt = UUID.randomUUID().toString();
 
-  /** The time of each verification, oldest first. Guarded by this. */
-  private final SequencedMap<String, Long> verifiedMs = new LinkedHashMap<>();
+  private record Verified(Check check, long atMs) {}
+
+  /** Oldest first. Guarded by this. */
+  private final SequencedMap<String, Verified> verified = new LinkedHashMap<>();
 
   /**
    * @param credentials the user, the password and the password's version
    */
   Check check(List<String> credentials, long nowMs, Supplier<Check> verify) {
     String key = Sessions.hash(salt + Json.write(credentials));
-    if (isRecent(key, nowMs)) {
-      return Check.RIGHT;
-    }
+    Optional<Check> recent = recent(key, nowMs);
+    if (recent.isPresent()) {
+ return recent.get();
+ }
     Check check = verify.get();
-    if (check == Check.RIGHT) {
-      remember(key, nowMs);
+    if (check == Check.RIGHT || check == Check.PREVIOUS) {
+ remember(key, new Verified(check, nowMs));
     }
     return check;
   }
 
-  private synchronized boolean isRecent(String key, long nowMs) {
-    Long atMs = verifiedMs.get(key);
-    return atMs != null && nowMs - atMs < EXPIRY_MS;
+  private synchronized Optional<Check> recent(String key, long nowMs) {
+ return Optional.ofNullable(verified.get(key)).filter(it -> nowMs - it.atMs < EXPIRY_MS).map(Verified::check);
   }
 
-  private synchronized void remember(String key, long nowMs) {
-    verifiedMs.putLast(key, nowMs);
-    if (verifiedMs.size() > MAX_ENTRIES) {
-      verifiedMs.pollFirstEntry();
+  private synchronized void remember(String key, Verified result) {
+ verified.putLast(key, result);
+ if (verified.size() > MAX_ENTRIES) {
+ verified.pollFirstEntry();
     }
   }
 }

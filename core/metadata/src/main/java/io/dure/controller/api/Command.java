@@ -1,5 +1,6 @@
 package io.dure.controller.api;
 
+import io.dure.metadata.PasswordChange;
 import io.dure.base.NodeId;
 import io.dure.base.TopicId;
 import io.dure.metadata.ConfigResource;
@@ -243,6 +244,8 @@ public sealed interface Command {
       filters = List.copyOf(filters);
     }
   }
+
+  record ChangePassword(PasswordChange change) implements Command {}
 
   /** Changes SCRAM credentials; each user succeeds or fails independently. */
   record AlterCredentials(List<CredentialChange> changes) implements Command {

@@ -1,5 +1,11 @@
 package io.dure.controller.security;
 
+import io.dure.text.ShellWord;
+import static io.dure.text.ProgramName.DURE;
+import java.util.List;
+import io.dure.metadata.CredentialsImage;
+import io.dure.metadata.PasswordChange;
+import io.dure.security.PreviousPassword;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.ControllerContext;
@@ -56,6 +62,52 @@ public final class CredentialChanges {
     return new SecurityRecords(context)
         .appendOrReject(
             new ArrayList<>(records.values()), new CommandResult.CredentialsAltered(results));
+  }
+
+  public CommandResult change(PasswordChange change, long wallMs) {
+    CredentialsImage image = context.image().credentials();
+    String user = change.user();
+    List<MetadataRecord> records = new ArrayList<>();
+    if (image.of(user).isEmpty()) {
+      return new CommandResult.Rejected(CommandResult.Result.rejected(WireError.RESOURCE_NOT_FOUND, "The user does not exist."));
+    } else if (change instanceof PasswordChange.Rotate rotate) {
+      boolean overlaps = image.previous(user).filter(it -> it.isValidAt(wallMs)).isPresent();
+      if (overlaps && change.isAppliedIn(image)) {
+        return new CommandResult.SecurityChanged();
+      }
+      Optional<CommandResult.Result> rejection = rejection(rotate, image.of(user), overlaps);
+      if (rejection.isPresent()) {
+        return new CommandResult.Rejected(rejection.get());
+      }
+      rotate.credentials().forEach((key, it) -> records.add(new MetadataRecord.ScramCredentialChanged(user, key, Optional.of(it))));
+      var previous = new PreviousPassword(image.of(user), wallMs + rotate.overlapMs());
+      records.add(new MetadataRecord.PreviousPasswordChanged(user, Optional.of(previous)));
+    } else if (!change.isAppliedIn(image)) {
+      records.add(new MetadataRecord.PreviousPasswordChanged(user, Optional.empty()));
+    }
+    return new SecurityRecords(context).appendOrReject(records, new CommandResult.SecurityChanged());
+  }
+
+  private static Optional<CommandResult.Result> rejection(
+      PasswordChange.Rotate rotate, Map<ScramMechanism, ScramCredential> current, boolean overlaps) {
+    if (overlaps) {
+      return rejected(
+          WireError.INVALID_REQUEST,
+          "The password from before the last rotation is still valid, and a user has at most two. First run: %s user rotate %s --finish"
+              .formatted(DURE, ShellWord.quote(rotate.user())));
+    } else if (rotate.overlapMs() <= 0 || rotate.overlapMs() > PasswordChange.Rotate.MAX_OVERLAP_MS) {
+      return rejected(WireError.INVALID_REQUEST, "The overlap must be positive, and at most 365d.");
+    }
+    for (Map.Entry<ScramMechanism, ScramCredential> each : current.entrySet()) {
+      ScramCredential now = each.getValue();
+      ScramCredential next = rotate.credentials().get(each.getKey());
+      if (next == null || !next.salt().equals(now.salt()) || next.iterations() != now.iterations()) {
+        return rejected(WireError.INVALID_REQUEST, "The password has changed meanwhile. Try again.");
+      } else if (next.equals(now)) {
+        return rejected(WireError.UNACCEPTABLE_CREDENTIAL, "The new password is the current one.");
+      }
+    }
+    return rotate.credentials().values().stream().flatMap(it -> rejection(it).stream()).findFirst();
   }
 
   private Optional<CommandResult.Result> rejection(Command.CredentialChange change) {

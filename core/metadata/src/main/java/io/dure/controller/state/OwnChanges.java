@@ -62,6 +62,8 @@ record OwnChanges(ClusterImage before, ClusterImage after) {
           entry(
               "%s credentials of user %s",
               r.credential().isPresent() ? "set" : "deleted", r.user());
+      case MetadataRecord.PreviousPasswordChanged r ->
+          entry("%s the previous password of user %s", r.password().isPresent() ? "set" : "revoked", r.user());
       case MetadataRecord.QuotaChanged r ->
           entry(
               "changed the quotas of %s: %s",

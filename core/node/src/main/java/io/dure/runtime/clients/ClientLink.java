@@ -20,11 +20,19 @@ final class ClientLink implements ClientActivity {
   /** The monotonic time at which a connection whose row was evicted asks for a new one. */
   volatile long retryMs = Long.MAX_VALUE;
 
+  volatile int passwordId;
+
   ClientLink(ClientTable table, Source source, ClientRow row, Runnable disconnect) {
     this.table = table;
     this.source = source;
     this.row = row;
     this.disconnect = disconnect;
+  }
+
+  @Override
+  public void onLogin(int id) {
+    passwordId = id;
+    row.passwordId = id;
   }
 
   @Override

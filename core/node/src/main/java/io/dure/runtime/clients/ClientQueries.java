@@ -49,7 +49,7 @@ public record ClientQueries(ClientTable table, LongSupplier wallMs) {
     record Found(ClientRow row, boolean isReader, ClientStatus status) {}
     List<Found> found =
         table.read(all -> all.filter(isSelected).flatMap(UserRows::rows).toList()).stream()
-            .filter(it -> matches(query.selection(), it.key) && isIn(query.scope(), it, now))
+            .filter(it -> matches(query.selection(), it.key) && isIn(query.scope(), it, now, image))
             .filter(it -> isReader.test(it) || !it.groups.isEmpty())
             .map(it -> new Found(it, isReader.test(it), it.report(now)))
             .sorted(
@@ -91,13 +91,18 @@ public record ClientQueries(ClientTable table, LongSupplier wallMs) {
         && is(selection.host(), key.host());
   }
 
-  private static boolean isIn(Scope scope, ClientRow row, Now now) {
+  private boolean isIn(Scope scope, ClientRow row, Now now, ClusterImage image) {
     if (row.key.isOther() && row.isUnused()) {
       return false;
     }
     return switch (scope) {
       case ACTIVE -> row.connections > 0 || now.ms() - row.lastMs < ListClients.ACTIVE_MS;
       case FAILING -> row.errors.values().stream().anyMatch(it -> it.isFailing(now.ms()));
+      case PREVIOUS_PASSWORD ->
+          image.credentials().previous(row.key.user())
+              .filter(previous -> previous.hasId(row.passwordId)
+                  || table.read(_ -> row.links.stream().anyMatch(it -> previous.hasId(it.passwordId))))
+              .isPresent();
       case ALL -> true;
     };
   }

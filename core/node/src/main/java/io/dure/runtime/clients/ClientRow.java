@@ -44,6 +44,9 @@ final class ClientRow {
   volatile long lastMs;
   volatile int connections;
 
+  /** The ID of the password of the latest login, or 0. */
+  volatile int passwordId;
+
   /** The monotonic time before which the row takes no further topics and groups. */
   volatile long fullUntilMs = Long.MIN_VALUE;
 

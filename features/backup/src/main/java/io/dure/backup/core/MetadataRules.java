@@ -1,5 +1,6 @@
 package io.dure.backup.core;
 
+import io.dure.metadata.MetadataRecord.PreviousPasswordChanged;
 import io.dure.config.BackupKeys;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
@@ -113,6 +114,7 @@ public final class MetadataRules {
         case ScramCredentialChanged it ->
             rules.addUnless(
                 it, Optional.of(Reason.OWN_VALUE).filter(_ -> rules.hasUser(it.user())));
+        case PreviousPasswordChanged it -> rules.addUnless(it, rules.obstacleTo(it));
         default -> {} // a point also has the remote ranges, which are restored with their topics
       }
     }
@@ -222,6 +224,12 @@ public final class MetadataRules {
 
   private boolean willHave(Acl acl) {
     return existing.image().acls().contains(acl) || added.contains(new AclCreated(acl));
+  }
+
+  private Optional<Reason> obstacleTo(PreviousPasswordChanged password) {
+    return hasUser(password.user())
+        ? Optional.of(Reason.OWN_VALUE)
+        : Optional.of(Reason.FEATURE_LEVEL).filter(_ -> !password.requiredLevel().isReached(existing.image()));
   }
 
   private boolean hasUser(String name) {

@@ -215,8 +215,12 @@ record PointContents(
     return secret
         .filter(_ -> count > 0)
         .map(it ->
-            Secrets.encrypt(
-                encoded(all, MetadataRecord.ScramCredentialChanged.class::isInstance), it));
+            Secrets.encrypt(encoded(all, PointContents::isPassword), it));
+  }
+
+  private static boolean isPassword(MetadataRecord record) {
+    return record instanceof MetadataRecord.ScramCredentialChanged
+        || record instanceof MetadataRecord.PreviousPasswordChanged;
   }
 
   private static List<ByteBuffer> encoded(

@@ -1,5 +1,6 @@
 package io.dure.backup.restore;
 
+import io.dure.metadata.MetadataRecord.PreviousPasswordChanged;
 import io.dure.backup.core.MetadataRules;
 import io.dure.backup.core.MetadataRules.Reason;
 import io.dure.backup.format.RestorePoint;
@@ -90,6 +91,7 @@ public record RestoredMetadata(
       case QuotaChanged it -> it.entity();
       case MetadataRecord.TeamChanged it -> it.team().name();
       case MetadataRecord.TeamMemberChanged it -> it.member().team();
+      case PreviousPasswordChanged it -> it.user();
       default -> record;
     };
   }
@@ -125,6 +127,7 @@ public record RestoredMetadata(
           case MetadataRecord.TeamMemberChanged it -> it.member().text();
           case AclCreated it -> "ACL " + it.acl().text();
           case ScramCredentialChanged it -> "user " + it.user();
+          case PreviousPasswordChanged it -> "previous password of user " + it.user();
           default -> throw new IllegalArgumentException("not restored: " + record.getClass());
         };
     return PrintableText.escape(

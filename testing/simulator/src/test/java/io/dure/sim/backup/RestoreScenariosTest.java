@@ -1,5 +1,7 @@
 package io.dure.sim.backup;
 
+import java.util.Map;
+import io.dure.metadata.PasswordChange;
 import static io.dure.sim.backup.ScriptedCluster.valuesIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -148,6 +150,9 @@ class RestoreScenariosTest {
                       new Command.CredentialChange("user" + i, Optional.of(mechanism), credential))
                   .toList()));
     }
+    var next = new ScramCredential("c2FsdA==", "bmV4dA==", "bmV4dA==", 8_192);
+    var credentials = Map.of(ScramMechanism.SHA_256, next, ScramMechanism.SHA_512, next);
+    source.admin.execute(new Command.ChangePassword(new PasswordChange.Rotate("user200", credentials, 3_600_000)));
     StoredPoint point = source.point();
     ScriptedCluster target = newCluster();
     target.restartWith(BackupKeys.SECRET, "a passphrase", target.cluster.voters());
@@ -159,5 +164,8 @@ class RestoreScenariosTest {
         .allSatisfy(user ->
             assertThat(target.image().credentials().of(user))
                 .isEqualTo(source.image().credentials().of(user)));
+    assertThat(target.image().credentials().previous("user200"))
+        .isPresent()
+        .isEqualTo(source.image().credentials().previous("user200"));
   }
 }

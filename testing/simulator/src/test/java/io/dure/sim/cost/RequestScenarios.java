@@ -1,5 +1,7 @@
 package io.dure.sim.cost;
 
+import io.dure.metadata.PasswordChange;
+import io.dure.rpc.PasswordAdminRequest;
 import static io.dure.sim.cost.Allowance.ABORTED_SEARCH;
 import static io.dure.sim.cost.Allowance.EACH_SEGMENT;
 import static io.dure.sim.cost.SizedCluster.FIRST;
@@ -207,6 +209,8 @@ final class RequestScenarios {
         "saltedPassword",
         new byte[32]);
     requests.send(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS);
+    requests.send(new PasswordAdminRequest.DescribePassword("ann"));
+    requests.reject(new PasswordAdminRequest.ChangePassword(new PasswordChange.Finish("nobody")), "does not exist");
     Stream.of(ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE)
         .forEach(it -> requests.reject(it, Errors.ILLEGAL_SASL_STATE));
     Stream.of(

@@ -1,0 +1,89 @@
+package io.dure.broker.security;
+
+import static io.dure.security.AclOperation.DESCRIBE;
+
+import io.dure.broker.forward.ControllerForwarder;
+import io.dure.broker.operation.Operations;
+import io.dure.broker.operation.Permission;
+import io.dure.broker.request.Cluster;
+import io.dure.broker.request.MetadataLag;
+import io.dure.broker.request.RequestContext;
+import io.dure.metadata.CredentialsImage;
+import io.dure.metadata.FeatureLevel;
+import io.dure.broker.request.Denial;
+import io.dure.rpc.PasswordAdminRequest.ChangePassword;
+import io.dure.rpc.PasswordAdminRequest.DescribePassword;
+import io.dure.rpc.PeerRequest;
+import io.dure.security.PreviousPassword;
+import io.dure.security.ScramMechanism;
+import io.dure.wire.WireError;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The admin requests that rotate a password. Stateless. */
+record PasswordRequests(Cluster cluster) {
+  void addTo(Operations table) {
+    table
+        .read(
+            DescribePassword.class,
+            Permission.cluster(DESCRIBE),
+            (it, _, done, _) -> done.accept(describe(it.user())))
+        .change(
+            ChangePassword.class,
+            Permission.ADMINISTRATOR,
+            (it, _, _) -> Optional.of(it.change().text()),
+            this::change);
+  }
+
+  private DescribePassword.Response describe(String user) {
+    CredentialsImage credentials = cluster.image().credentials();
+    Map<ScramMechanism, DescribePassword.Salt> salts = new EnumMap<>(ScramMechanism.class);
+    credentials
+        .of(user)
+        .forEach((key, it) -> salts.put(key, new DescribePassword.Salt(it.salt(), it.iterations())));
+    return new DescribePassword.Response(
+        salts,
+        credentials
+            .previous(user)
+            .filter(it -> it.isValidAt(cluster.wallMs()))
+            .map(PreviousPassword::expiresMs));
+  }
+
+  private void change(
+      ChangePassword request,
+      RequestContext context,
+      Consumer<ChangePassword.Response> done,
+      Consumer<Denial> rejected) {
+    // A controller of an earlier release would not respond.
+    Optional<String> noLevel = FeatureLevel.RELEASE_0_5.rejection(cluster.image());
+    if (noLevel.isPresent()) {
+      rejected.accept(new Denial(WireError.INVALID_REQUEST, noLevel.get()));
+      return;
+    }
+    Consumer<Optional<PeerRequest.Outcome>> onOutcome =
+        outcome -> {
+          WireError error =
+              outcome.map(it -> WireError.of(it.errorCode())).orElse(WireError.REQUEST_TIMED_OUT);
+          if (error == WireError.NONE) {
+            MetadataLag.await(
+                cluster,
+                context.loop(),
+                image -> request.change().isAppliedIn(image.credentials()),
+                () -> done.accept(new ChangePassword.Response()));
+          } else {
+            Optional<String> message = outcome.flatMap(PeerRequest.Outcome::message);
+            rejected.accept(
+                new Denial(error, message.orElse("Timed out waiting for the active controller.")));
+          }
+        };
+    cluster
+        .requests()
+        .requestController(
+            new PeerRequest.DecidePasswordChange(request.change()),
+            cluster.nowMs() + ControllerForwarder.MIN_WAIT_MS,
+            context.loop(),
+            onOutcome);
+  }
+}
