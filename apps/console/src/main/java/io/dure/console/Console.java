@@ -1,5 +1,6 @@
 package io.dure.console;
 
+import java.nio.charset.StandardCharsets;
 import io.dure.admin.LagDiagnosis;
 import io.dure.base.Endpoint;
 import io.dure.console.access.UserPermissions;
@@ -96,6 +97,11 @@ public final class Console implements AutoCloseable {
     int undecided = lag.suspects().size() - found.problems().size();
     return new LagProblems(
         found.problems(), Math.max(0, undecided), found.notReady(), found.isIncomplete());
+  }
+
+  /** Returns the text of {@code /metrics}, even if the pages are disabled. May block. */
+  public String metrics() throws IOException {
+    return new String(new MetricsPage(nodeView, events, lag).text(), StandardCharsets.UTF_8);
   }
 
   /** Returns the doctor, which also works while the pages are disabled. */

@@ -20,6 +20,8 @@ final class LogSetup {
 
   private static final long FLUSH_TIMEOUT_MS = 2_000;
 
+  private static final RecentLog RECENT = new RecentLog();
+
   private static volatile Optional<LogQueue> queue = Optional.empty();
 
   private LogSetup() {}
@@ -49,7 +51,9 @@ final class LogSetup {
         new UnsynchronizedAppenderBase<ILoggingEvent>() {
           @Override
           protected void append(ILoggingEvent event) {
-            entries.add(layout.doLayout(event));
+            String line = layout.doLayout(event);
+ entries.add(line);
+ RECENT.add(event, line);
           }
         };
     appender.setContext(context);
@@ -75,6 +79,10 @@ final class LogSetup {
   static long droppedLines() {
     return queue.map(LogQueue::dropped).orElse(0L);
   }
+
+  static String recentLines() {
+ return RECENT.text();
+ }
 
   /** Waits until the lines logged so far are written, but not for a blocked output. */
   static void flush() {

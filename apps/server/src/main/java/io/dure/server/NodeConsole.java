@@ -1,5 +1,8 @@
 package io.dure.server;
 
+import io.dure.broker.request.Cluster;
+import io.dure.server.console.NodeDiagnostics;
+import io.dure.server.console.DiagnosticsRequests;
 import io.dure.base.Clock;
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
@@ -142,8 +145,10 @@ final class NodeConsole {
     return address;
   }
 
-  /** Adds the admin request for the checkup, which is served even if the console is disabled. */
-  void addTo(Operations table) {
+  /** Adds the admin requests of the doctor, which are served even if the console is disabled. */
+  void addTo(Operations table, RequestHandlers handlers, Cluster cluster) {
+    var diagnostics = new NodeDiagnostics(config.withPrefix(""), console::metrics, LogSetup::recentLines);
+    new DiagnosticsRequests(cluster, diagnostics, Thread::startVirtualThread).register(table, handlers);
     new CheckupRequests(console.doctor(), Thread::startVirtualThread).addTo(table);
   }
 

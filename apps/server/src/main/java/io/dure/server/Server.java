@@ -425,7 +425,7 @@ final class Server {
             security.joinTokens(),
             new ListenerStores(listeners.secured(), this::refreshHttpCertificates),
             security.certificateAuthorities(nodes, cluster));
-    console.addTo(assembly.handlers().operations());
+    console.addTo(assembly.handlers().operations(), fresh.brokerHandlers(), cluster);
     broker = Optional.of(assembly);
     console.connect(nodes, fresh.brokerHandlers());
     fresh

@@ -1,5 +1,6 @@
 package io.dure.broker;
 
+import io.dure.rpc.CollectDiagnostics;
 import io.dure.security.ScramMechanism;
 import io.dure.security.ScramCredential;
 import io.dure.metadata.PasswordChange;
@@ -180,6 +181,7 @@ final class AdminExamples {
         of(_ -> new AdminRequest.CreateJoinToken(45, Optional.of(2)), alter),
         of(_ -> new AdminRequest.GiveUpRecords(SELF, TOPIC, 0, 5, 7), alter),
         of(_ -> new AdminRequest.ListJoinTokens(), alter),
+ of(_ -> new CollectDiagnostics(SELF), alter),
  of(_ -> new DescribePassword("ann"), describe),
  of(AdminExamples::rotatePassword, alter),
         of(_ -> new AdminRequest.RevokeJoinToken("0123456789abcdef", Optional.empty()), alter),

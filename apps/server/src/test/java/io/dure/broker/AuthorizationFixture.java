@@ -1,5 +1,7 @@
 package io.dure.broker;
 
+import io.dure.server.console.NodeDiagnostics;
+import io.dure.server.console.DiagnosticsRequests;
 import io.dure.backup.BackupFeature;
 import io.dure.backup.MemoryBuckets;
 import io.dure.backup.MemoryScratch;
@@ -133,6 +135,7 @@ final class AuthorizationFixture {
             new BackupFeature(services, handlers, backup, buckets, inline, new MemoryScratch()))
         .forEach(it -> it.register(handlers.operations(), cluster.handlersOf(cluster.self())));
     new CheckupRequests(AdminExamples.doctor(), Runnable::run).addTo(handlers.operations());
+ new DiagnosticsRequests(cluster, new NodeDiagnostics(Map.of(), () -> "", () -> ""), Runnable::run).register(handlers.operations(), cluster.handlersOf(cluster.self()));
     handlers.registerWith(cluster.handlersOf(cluster.self()));
     dispatcher = handlers.dispatcher();
     table = handlers.operations();

@@ -1,5 +1,6 @@
 package io.dure.broker;
 
+import io.dure.rpc.CollectDiagnostics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Endpoint;
@@ -143,7 +144,7 @@ class StartingBrokerTest {
 
       Object response = broker.call(request, Access.ALL);
 
-      if (request instanceof AdminRequest.DescribeNode
+      if (request instanceof AdminRequest.DescribeNode || request instanceof CollectDiagnostics
           || request instanceof AdminRequest.RunCheckup) {
         assertThat(response).isNotInstanceOf(Denial.class);
       } else {

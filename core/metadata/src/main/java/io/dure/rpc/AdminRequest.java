@@ -19,6 +19,7 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
         MirrorAdminRequest,
         TeamAdminRequest,
         PasswordAdminRequest,
+        CollectDiagnostics,
         RegistryRequest,
         AdminRequest.NodeRequest,
         AdminRequest.DescribeLagHistory,

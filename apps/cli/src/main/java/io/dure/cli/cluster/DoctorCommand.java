@@ -1,5 +1,7 @@
 package io.dure.cli.cluster;
 
+import java.util.TreeMap;
+import java.nio.file.Path;
 import static io.dure.text.Json.object;
 
 import io.dure.cli.client.BootstrapBrokers;
@@ -70,7 +72,19 @@ public final class DoctorCommand implements Callable<Integer> {
       description = "Language of the findings (default: the system language).")
   String language = Locale.getDefault(Locale.Category.DISPLAY).getLanguage();
 
+  @Option(
+      names = "--bundle",
+      paramLabel = "FILE.zip",
+      description =
+          "Also write a file for a bug report: the findings, and each broker's settings, metrics,"
+              + " recent log and thread stacks, without secrets or records.")
+  Optional<Path> bundle = Optional.empty();
+
   private boolean fromOutside;
+
+  /** The brokers in the metadata, each with an address through which it can be asked. */
+  private final Map<Integer, String> routes = new TreeMap<>();
+
   private final List<Step> steps = new ArrayList<>();
 
   /** A set, because this client and the broker can find the same problem. */
@@ -98,6 +112,33 @@ public final class DoctorCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    boolean isComplete = true;
+    if (bundle.isEmpty()) {
+      examine();
+    } else {
+      try (var archive = new SupportBundle(bundle.get())) {
+        examine();
+        isComplete = collect(archive, bundle.get());
+      }
+    }
+    print(Checkup.sorted(List.copyOf(findings)));
+    return isComplete && findings.stream().allMatch(each -> each.severity() == Severity.LOW) ? 0 : 1;
+  }
+
+  /** Writes the bundle, and returns whether it has every broker. */
+  private boolean collect(SupportBundle archive, Path file) {
+    Map<Integer, Optional<String>> brokers =
+        routes.isEmpty() ? Map.of() : archive.addBrokers(cluster.connection().dureAdmin(), routes);
+    brokers.forEach((id, missing) -> missing.ifPresent(why -> steps.add(new Step("bundle of broker " + id, false, why))));
+    long present = brokers.values().stream().filter(Optional::isEmpty).count();
+    boolean isComplete = present > 0 && present == brokers.size();
+    String content = brokers.isEmpty() ? "no broker" : present + " of " + Plural.count(brokers.size(), "broker");
+    steps.add(new Step("bundle", isComplete, file + " has the findings and " + content));
+    archive.complete(json(Checkup.sorted(List.copyOf(findings)), FindingTexts.ENGLISH));
+    return isComplete;
+  }
+
+  private void examine() throws InterruptedException {
     fromOutside = !cluster.settings().bootstrap().matches("(127\\.|localhost:|\\[::1]).*");
     List<String> reached = probeBootstrap();
     if (!reached.isEmpty()) {
@@ -111,10 +152,7 @@ public final class DoctorCommand implements Callable<Integer> {
                 candidates.stream().map(Candidate::address).collect(Collectors.joining(",")));
         checkCluster(candidates);
         probe.ifPresent(this::probe);
-      }
-    }
-    print(Checkup.sorted(List.copyOf(findings)));
-    return findings.stream().allMatch(each -> each.severity() == Severity.LOW) ? 0 : 1;
+      } }
   }
 
   /** Returns the time to wait for a broker, which is short unless {@code --timeout} is given. */
@@ -159,7 +197,8 @@ public final class DoctorCommand implements Callable<Integer> {
                 responseTimeoutMs());
         if (!metadata.brokers().isEmpty()) {
           steps.add(new Step("metadata", true, Plural.count(metadata.brokers().size(), "broker")));
-          List<Candidate> reachable = probeAdvertised(metadata);
+          metadata.brokers().forEach(it -> routes.put(it.id(), address));
+ List<Candidate> reachable = probeAdvertised(metadata);
           return reachable.isEmpty()
               ? List.of(new Candidate(address, standing(metadata)))
               : reachable;
@@ -197,7 +236,8 @@ public final class DoctorCommand implements Callable<Integer> {
                 case Reachability.WrongServer other -> other.description();
               }));
       visit.standing().ifPresent(it -> reachable.add(new Candidate(broker.address(), it)));
-      observed.add(observation(broker, visit));
+      visit.standing().ifPresent(_ -> routes.put(broker.id(), broker.address()));
+ observed.add(observation(broker, visit));
     }
     findings.addAll(
         Checkup.of(
@@ -306,12 +346,7 @@ public final class DoctorCommand implements Callable<Integer> {
     FindingTexts findingTexts = language.equals("ko") ? FindingTexts.KOREAN : FindingTexts.ENGLISH;
     TerminalOutput terminalOutput = TerminalOutput.standard();
     if (cluster.json()) {
-      terminalOutput.line(
-          Json.write(
-              object(
-                  "steps", steps.stream().map(Step::asMap).toList(),
-                  "findings",
-                      sorted.stream().map(finding -> asMap(finding, findingTexts)).toList())));
+      terminalOutput.line(json(sorted, findingTexts));
       return;
     }
     var rows = new ArrayList<List<Cell>>();
@@ -339,6 +374,12 @@ public final class DoctorCommand implements Callable<Integer> {
               + terminalOutput.style(
                   Style.DIM, finding.code() + ": " + Procedures.of(finding.code())));
     }
+  }
+
+  private String json(List<Finding> sorted, FindingTexts texts) {
+    return Json.write(object(
+        "steps", steps.stream().map(Step::asMap).toList(),
+        "findings", sorted.stream().map(finding -> asMap(finding, texts)).toList()));
   }
 
   private static Style ink(Finding finding) {

@@ -96,6 +96,7 @@ final class Examples {
       dure doctor -b broker-1:9092
       # Also write and read a record
       dure doctor --probe healthcheck
+      dure doctor --bundle report.zip
       # The clients that read the most
       dure client list --sort out
       dure client describe --user billing

@@ -63,6 +63,10 @@ public final class MetricsPage implements Page {
 
   @Override
   public Response handle(Query query) throws IOException {
+ return new Response(200, PrometheusTextFormatWriter.CONTENT_TYPE, text());
+ }
+
+ public byte[] text() throws IOException {
     var page = new Series();
     requests(page, nodeView.metrics());
     page.throttled(
@@ -91,7 +95,7 @@ public final class MetricsPage implements Page {
     }
     var bytes = new ByteArrayOutputStream();
     PrometheusTextFormatWriter.create().write(bytes, page.all());
-    return new Response(200, PrometheusTextFormatWriter.CONTENT_TYPE, bytes.toByteArray());
+    return bytes.toByteArray();
   }
 
   private static void requests(Series page, NodeMetrics nodeMetrics) {

@@ -1,5 +1,6 @@
 package io.dure.broker.operation;
 
+import io.dure.rpc.CollectDiagnostics;
 import io.dure.base.Check;
 import io.dure.broker.audit.AuditTrail;
 import io.dure.broker.audit.Changes;
@@ -195,7 +196,7 @@ public final class Operations {
    */
   public boolean isAvailable(AdminRequest<?> request) {
     return cluster.hasCaughtUp()
-        || request instanceof AdminRequest.DescribeNode
+        || request instanceof AdminRequest.DescribeNode || request instanceof CollectDiagnostics
         || request instanceof AdminRequest.RunCheckup;
   }
 
