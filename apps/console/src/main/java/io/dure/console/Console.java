@@ -1,6 +1,5 @@
 package io.dure.console;
 
-import java.nio.charset.StandardCharsets;
 import io.dure.admin.LagDiagnosis;
 import io.dure.base.Endpoint;
 import io.dure.console.access.UserPermissions;
@@ -31,6 +30,7 @@ import io.dure.rpc.AdminRequest.DescribeLagHistory;
 import io.dure.rpc.ConsoleRequest;
 import io.dure.security.AclOperation;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -52,8 +52,8 @@ final class LogSetup {
           @Override
           protected void append(ILoggingEvent event) {
             String line = layout.doLayout(event);
- entries.add(line);
- RECENT.add(event, line);
+            entries.add(line);
+            RECENT.add(event, line);
           }
         };
     appender.setContext(context);
@@ -81,8 +81,8 @@ final class LogSetup {
   }
 
   static String recentLines() {
- return RECENT.text();
- }
+    return RECENT.text();
+  }
 
   /** Waits until the lines logged so far are written, but not for a blocked output. */
   static void flush() {

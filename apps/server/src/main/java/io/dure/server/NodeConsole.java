@@ -1,8 +1,5 @@
 package io.dure.server;
 
-import io.dure.broker.request.Cluster;
-import io.dure.server.console.NodeDiagnostics;
-import io.dure.server.console.DiagnosticsRequests;
 import io.dure.base.Clock;
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
@@ -10,6 +7,7 @@ import io.dure.broker.ApiHandlers;
 import io.dure.broker.BrokerAssembly;
 import io.dure.broker.NodeClient;
 import io.dure.broker.operation.Operations;
+import io.dure.broker.request.Cluster;
 import io.dure.config.ConfigException;
 import io.dure.config.NodeKeys;
 import io.dure.config.SecurityKeys;
@@ -27,10 +25,12 @@ import io.dure.server.config.Config;
 import io.dure.server.console.CheckupRequests;
 import io.dure.server.console.ConsoleAccess;
 import io.dure.server.console.ConsoleRpcClient;
+import io.dure.server.console.DiagnosticsRequests;
 import io.dure.server.console.InProcessClient;
 import io.dure.server.console.InProcessNodeView;
 import io.dure.server.console.InProcessRecordReader;
 import io.dure.server.console.InProcessRecords;
+import io.dure.server.console.NodeDiagnostics;
 import io.dure.server.listener.ServerListeners;
 import java.io.IOException;
 import java.util.List;
@@ -147,8 +147,10 @@ final class NodeConsole {
 
   /** Adds the admin requests of the doctor, which are served even if the console is disabled. */
   void addTo(Operations table, RequestHandlers handlers, Cluster cluster) {
-    var diagnostics = new NodeDiagnostics(config.withPrefix(""), console::metrics, LogSetup::recentLines);
-    new DiagnosticsRequests(cluster, diagnostics, Thread::startVirtualThread).register(table, handlers);
+    var diagnostics =
+        new NodeDiagnostics(config.withPrefix(""), console::metrics, LogSetup::recentLines);
+    new DiagnosticsRequests(cluster, diagnostics, Thread::startVirtualThread)
+        .register(table, handlers);
     new CheckupRequests(console.doctor(), Thread::startVirtualThread).addTo(table);
   }
 

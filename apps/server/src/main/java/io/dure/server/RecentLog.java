@@ -7,8 +7,8 @@ import java.time.ZoneId;
 import java.util.ArrayDeque;
 
 /**
- * Keeps the latest log entries for a bug report. It omits the levels that an operator can enable for
- * debugging, at which libraries print requests and their credentials. Thread-safe.
+ * Keeps the latest log entries for a bug report. It omits the levels that an operator can enable
+ * for debugging, at which libraries print requests and their credentials. Thread-safe.
  */
 final class RecentLog {
   static final int MAX_CHARS = 512 << 10;
@@ -20,7 +20,8 @@ final class RecentLog {
   void add(ILoggingEvent event, String line) {
     boolean isOwn = event.getLoggerName().matches("(io\\.dure|kafka)\\..*");
     if (event.getLevel().isGreaterOrEqual(isOwn ? Level.INFO : Level.WARN)) {
-      String text = line.length() > MAX_ENTRY_CHARS ? line.substring(0, MAX_ENTRY_CHARS) + "\n" : line;
+      String text =
+          line.length() > MAX_ENTRY_CHARS ? line.substring(0, MAX_ENTRY_CHARS) + "\n" : line;
       add(LocalDate.ofInstant(event.getInstant(), ZoneId.systemDefault()) + " " + text);
     }
   }

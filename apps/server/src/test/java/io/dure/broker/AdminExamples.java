@@ -1,11 +1,5 @@
 package io.dure.broker;
 
-import io.dure.rpc.CollectDiagnostics;
-import io.dure.security.ScramMechanism;
-import io.dure.security.ScramCredential;
-import io.dure.metadata.PasswordChange;
-import io.dure.rpc.PasswordAdminRequest.DescribePassword;
-import io.dure.rpc.PasswordAdminRequest.ChangePassword;
 import static io.dure.broker.AuthorizationFixture.GROUP;
 import static io.dure.broker.AuthorizationFixture.TOPIC;
 import static io.dure.broker.GroupPermissions.group;
@@ -34,6 +28,7 @@ import io.dure.metadata.ConfigResource;
 import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirroredTopic;
+import io.dure.metadata.PasswordChange;
 import io.dure.metadata.QuotaEntity;
 import io.dure.metadata.backup.RestoredTopic;
 import io.dure.metadata.team.Team;
@@ -56,6 +51,7 @@ import io.dure.rpc.AdminRequest;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupRequest;
 import io.dure.rpc.ClientAdminRequest;
+import io.dure.rpc.CollectDiagnostics;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorAdminRequest.AlterMirror;
 import io.dure.rpc.MirrorAdminRequest.CancelPromotion;
@@ -67,6 +63,8 @@ import io.dure.rpc.MirrorAdminRequest.ListMissingCopies;
 import io.dure.rpc.MirrorAdminRequest.RecoverMirror;
 import io.dure.rpc.MirrorAdminRequest.SwitchMirror;
 import io.dure.rpc.MirrorAdminRequest.VerifyMirror;
+import io.dure.rpc.PasswordAdminRequest.ChangePassword;
+import io.dure.rpc.PasswordAdminRequest.DescribePassword;
 import io.dure.rpc.PeerRequest;
 import io.dure.rpc.QueuedRecord;
 import io.dure.rpc.ShareRequest;
@@ -78,6 +76,8 @@ import io.dure.security.AclOperation;
 import io.dure.security.PermissionType;
 import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
+import io.dure.security.ScramCredential;
+import io.dure.security.ScramMechanism;
 import io.dure.wire.ClientActivity;
 import io.dure.wire.ClientSoftware;
 import java.util.List;
@@ -181,9 +181,9 @@ final class AdminExamples {
         of(_ -> new AdminRequest.CreateJoinToken(45, Optional.of(2)), alter),
         of(_ -> new AdminRequest.GiveUpRecords(SELF, TOPIC, 0, 5, 7), alter),
         of(_ -> new AdminRequest.ListJoinTokens(), alter),
- of(_ -> new CollectDiagnostics(SELF), alter),
- of(_ -> new DescribePassword("ann"), describe),
- of(AdminExamples::rotatePassword, alter),
+        of(_ -> new CollectDiagnostics(SELF), alter),
+        of(_ -> new DescribePassword("ann"), describe),
+        of(AdminExamples::rotatePassword, alter),
         of(_ -> new AdminRequest.RevokeJoinToken("0123456789abcdef", Optional.empty()), alter),
         of(_ -> new AdminRequest.DescribeAuthorities(), describe),
         of(_ -> new AdminRequest.AddAuthority(), alter),
@@ -320,8 +320,10 @@ final class AdminExamples {
     var next = new ScramCredential("salt", "BBBB", "BBBB", 4_096);
     fixture.cluster.write(
         FeatureLevel.RELEASE_0_5.record(),
-        new MetadataRecord.ScramCredentialChanged("bob", ScramMechanism.SHA_256, Optional.of(current)));
-    return new ChangePassword(new PasswordChange.Rotate("bob", Map.of(ScramMechanism.SHA_256, next), 60_000));
+        new MetadataRecord.ScramCredentialChanged(
+            "bob", ScramMechanism.SHA_256, Optional.of(current)));
+    return new ChangePassword(
+        new PasswordChange.Rotate("bob", Map.of(ScramMechanism.SHA_256, next), 60_000));
   }
 
   /** Returns a doctor that finds a stuck group. */

@@ -1,7 +1,5 @@
 package io.dure.broker;
 
-import io.dure.server.console.NodeDiagnostics;
-import io.dure.server.console.DiagnosticsRequests;
 import io.dure.backup.BackupFeature;
 import io.dure.backup.MemoryBuckets;
 import io.dure.backup.MemoryScratch;
@@ -33,6 +31,8 @@ import io.dure.rpc.AdminRequest;
 import io.dure.runtime.metadata.MetadataStatus;
 import io.dure.security.Authorizer;
 import io.dure.server.console.CheckupRequests;
+import io.dure.server.console.DiagnosticsRequests;
+import io.dure.server.console.NodeDiagnostics;
 import io.dure.share.ShareFeature;
 import io.dure.txn.TxnSettings;
 import io.dure.wire.Request;
@@ -135,7 +135,9 @@ final class AuthorizationFixture {
             new BackupFeature(services, handlers, backup, buckets, inline, new MemoryScratch()))
         .forEach(it -> it.register(handlers.operations(), cluster.handlersOf(cluster.self())));
     new CheckupRequests(AdminExamples.doctor(), Runnable::run).addTo(handlers.operations());
- new DiagnosticsRequests(cluster, new NodeDiagnostics(Map.of(), () -> "", () -> ""), Runnable::run).register(handlers.operations(), cluster.handlersOf(cluster.self()));
+    new DiagnosticsRequests(
+            cluster, new NodeDiagnostics(Map.of(), () -> "", () -> ""), Runnable::run)
+        .register(handlers.operations(), cluster.handlersOf(cluster.self()));
     handlers.registerWith(cluster.handlersOf(cluster.self()));
     dispatcher = handlers.dispatcher();
     table = handlers.operations();

@@ -1,6 +1,5 @@
 package io.dure.broker;
 
-import io.dure.rpc.CollectDiagnostics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Endpoint;
@@ -9,6 +8,7 @@ import io.dure.broker.request.ForwardedRequestCodec;
 import io.dure.conformance.Fields;
 import io.dure.metadata.Access;
 import io.dure.rpc.AdminRequest;
+import io.dure.rpc.CollectDiagnostics;
 import io.dure.wire.ClientSoftware;
 import io.dure.wire.ConnectionSignals;
 import io.dure.wire.Request;
@@ -144,7 +144,8 @@ class StartingBrokerTest {
 
       Object response = broker.call(request, Access.ALL);
 
-      if (request instanceof AdminRequest.DescribeNode || request instanceof CollectDiagnostics
+      if (request instanceof AdminRequest.DescribeNode
+          || request instanceof CollectDiagnostics
           || request instanceof AdminRequest.RunCheckup) {
         assertThat(response).isNotInstanceOf(Denial.class);
       } else {

@@ -28,7 +28,10 @@ class RecentLogTest {
     }
     add("io.dure.Node", Level.INFO, "x".repeat(RecentLog.MAX_CHARS));
 
-    assertThat(log.text()).hasSizeLessThanOrEqualTo(RecentLog.MAX_CHARS).contains("<999>").doesNotContain("<0>");
+    assertThat(log.text())
+        .hasSizeLessThanOrEqualTo(RecentLog.MAX_CHARS)
+        .contains("<999>")
+        .doesNotContain("<0>");
   }
 
   private void add(String logger, Level level, String line) {

@@ -168,7 +168,8 @@ public final class ControllerRequestHandler {
   private static PeerRequest.Outcome outcome(CommandResult decided) {
     CommandResult.Result result =
         decided instanceof CommandResult.DeletedTopicsChanged
-                || decided instanceof CommandResult.BackupChanged || decided instanceof CommandResult.SecurityChanged
+                || decided instanceof CommandResult.BackupChanged
+                || decided instanceof CommandResult.SecurityChanged
                 || decided instanceof CommandResult.TeamDecided
             ? CommandResult.Result.DONE
             : ControllerErrors.of(decided);

@@ -378,7 +378,8 @@ public final class Controller {
       case Command.CreateAcls c -> decided(new AclChanges(context).create(c));
       case Command.DeleteAcls c -> decided(new AclChanges(context).delete(c));
       case Command.AlterCredentials c -> decided(new CredentialChanges(context).alter(c));
-      case Command.ChangePassword c -> decided(new CredentialChanges(context).change(c.change(), wallMs));
+      case Command.ChangePassword c ->
+          decided(new CredentialChanges(context).change(c.change(), wallMs));
       case Command.AlterQuotas c -> decided(new QuotaChanges(context).alter(c));
       case Command.ChangeJoinToken c -> decided(new JoinTokenChanges(context).change(c));
       case Command.ChangeTeam c -> decided(new TeamChanges(context).decide(c.change()));

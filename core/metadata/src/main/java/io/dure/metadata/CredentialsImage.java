@@ -1,7 +1,7 @@
 package io.dure.metadata;
 
-import io.dure.security.PreviousPassword;
 import io.dure.base.SortedTree;
+import io.dure.security.PreviousPassword;
 import io.dure.security.ScramCredential;
 import io.dure.security.ScramMechanism;
 import java.util.Comparator;
@@ -15,7 +15,10 @@ public final class CredentialsImage {
   static final CredentialsImage EMPTY =
       new CredentialsImage(SortedTree.empty(Comparator.<String>naturalOrder()));
 
-  private record User(String name, Map<ScramMechanism, ScramCredential> credentials, Optional<PreviousPassword> previous) {}
+  private record User(
+      String name,
+      Map<ScramMechanism, ScramCredential> credentials,
+      Optional<PreviousPassword> previous) {}
 
   private final SortedTree<String, User> users;
 

@@ -1,6 +1,5 @@
 package io.dure.metadata;
 
-import io.dure.security.PreviousPassword;
 import io.dure.base.Endpoint;
 import io.dure.base.FeatureRange;
 import io.dure.base.Incarnation;
@@ -16,6 +15,7 @@ import io.dure.metadata.backup.RestoredTopic;
 import io.dure.metadata.team.Team;
 import io.dure.metadata.team.TeamMember;
 import io.dure.security.Acl;
+import io.dure.security.PreviousPassword;
 import io.dure.security.ScramCredential;
 import io.dure.security.ScramMechanism;
 import java.util.List;
@@ -247,10 +247,12 @@ public sealed interface MetadataRecord {
 
   /** Follows the user's new credentials in the same batch; an empty password ends the overlap. */
   @Id(78)
-  record PreviousPasswordChanged(String user, Optional<PreviousPassword> password) implements Tagged {}
+  record PreviousPasswordChanged(String user, Optional<PreviousPassword> password)
+      implements Tagged {}
 
   /**
-   * A user's credential for one mechanism; an empty credential removes it. Either removes the user's previous password.
+   * A user's credential for one mechanism; an empty credential removes it. Either removes the
+   * user's previous password.
    */
   record ScramCredentialChanged(
       String user, ScramMechanism mechanism, Optional<ScramCredential> credential)

@@ -1,12 +1,12 @@
 package io.dure.metadata;
 
-import io.dure.security.PreviousPassword;
 import io.dure.base.HeapSize;
 import io.dure.base.TopicId;
 import io.dure.metadata.team.Team;
 import io.dure.metadata.team.TeamMember;
 import io.dure.model.MirrorOptions;
 import io.dure.security.Acl;
+import io.dure.security.PreviousPassword;
 import io.dure.security.ScramCredential;
 import java.util.HashSet;
 import java.util.List;
@@ -164,7 +164,8 @@ public final class MetadataSize {
           ofCredential(r.user(), r.credential())
               - ofCredential(r.user(), image.credentials().of(r.mechanism(), r.user()));
       case MetadataRecord.PreviousPasswordChanged r ->
-          ofPrevious(r.user(), r.password()) - ofPrevious(r.user(), image.credentials().previous(r.user()));
+          ofPrevious(r.user(), r.password())
+              - ofPrevious(r.user(), image.credentials().previous(r.user()));
       case MetadataRecord.QuotaChanged r -> {
         boolean existed = image.quotas().of(r.entity()).containsKey(r.key());
         yield ((r.value().isPresent() ? 1 : 0) - (existed ? 1 : 0)) * ofQuota(r.entity());

@@ -1,12 +1,12 @@
 package io.dure.metadata;
 
-import java.util.stream.Stream;
-import java.util.Base64;
 import io.dure.codec.Id;
 import io.dure.security.ScramCredential;
 import io.dure.security.ScramMechanism;
 import io.dure.text.Units;
+import java.util.Base64;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** A step of a password's rotation. Repeating one that has taken effect succeeds. */
 public sealed interface PasswordChange {
@@ -38,7 +38,8 @@ public sealed interface PasswordChange {
 
   default boolean isAppliedIn(CredentialsImage image) {
     return switch (this) {
-      case Rotate it -> image.of(user()).equals(it.credentials) && image.previous(user()).isPresent();
+      case Rotate it ->
+          image.of(user()).equals(it.credentials) && image.previous(user()).isPresent();
       case Finish _ -> image.previous(user()).isEmpty();
     };
   }

@@ -59,6 +59,7 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
           BackupAdminRequest.CancelRestore _,
           BackupAdminRequest.AcceptRestoreGaps _,
           BackupAdminRequest.AcceptDamage _,
+          PasswordAdminRequest.ChangePassword _,
           TeamAdminRequest.ChangeTeam _,
           TeamAdminRequest.ShareTopics _,
           MirrorAdminRequest.CreateMirror _,

@@ -16,5 +16,10 @@ public record CollectDiagnostics(NodeId node) implements AdminRequest<CollectDia
    * @param nodes all nodes of the cluster, including those that are offline
    */
   public record Response(
-      List<Integer> nodes, String process, String settings, String metrics, String log, String threads) {}
+      List<Integer> nodes,
+      String process,
+      String settings,
+      String metrics,
+      String log,
+      String threads) {}
 }

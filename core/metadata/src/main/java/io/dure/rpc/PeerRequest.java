@@ -1,6 +1,5 @@
 package io.dure.rpc;
 
-import io.dure.metadata.PasswordChange;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -8,6 +7,7 @@ import io.dure.codec.Id;
 import io.dure.codec.Tag;
 import io.dure.metadata.JoinTokenEvent;
 import io.dure.metadata.JoinTokenImage;
+import io.dure.metadata.PasswordChange;
 import io.dure.metadata.team.TeamChange;
 import io.dure.metadata.team.TeamUsage;
 import io.dure.security.AclOperation;
@@ -291,6 +291,7 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
      */
     public record Response(Optional<RegistryResponse> result, boolean mayHaveChanged) {}
   }
+
   /** Requests that the controller begin or finish the rotation of a password. */
   @Id(260)
   record DecidePasswordChange(PasswordChange change) implements PeerRequest<Outcome> {}

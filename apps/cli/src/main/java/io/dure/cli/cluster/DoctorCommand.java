@@ -1,7 +1,5 @@
 package io.dure.cli.cluster;
 
-import java.util.TreeMap;
-import java.nio.file.Path;
 import static io.dure.text.Json.object;
 
 import io.dure.cli.client.BootstrapBrokers;
@@ -31,6 +29,7 @@ import io.dure.text.Json;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -38,6 +37,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import javax.security.sasl.SaslException;
@@ -122,17 +122,21 @@ public final class DoctorCommand implements Callable<Integer> {
       }
     }
     print(Checkup.sorted(List.copyOf(findings)));
-    return isComplete && findings.stream().allMatch(each -> each.severity() == Severity.LOW) ? 0 : 1;
+    return isComplete && findings.stream().allMatch(each -> each.severity() == Severity.LOW)
+        ? 0
+        : 1;
   }
 
   /** Writes the bundle, and returns whether it has every broker. */
   private boolean collect(SupportBundle archive, Path file) {
     Map<Integer, Optional<String>> brokers =
         routes.isEmpty() ? Map.of() : archive.addBrokers(cluster.connection().dureAdmin(), routes);
-    brokers.forEach((id, missing) -> missing.ifPresent(why -> steps.add(new Step("bundle of broker " + id, false, why))));
+    brokers.forEach((id, missing) ->
+        missing.ifPresent(why -> steps.add(new Step("bundle of broker " + id, false, why))));
     long present = brokers.values().stream().filter(Optional::isEmpty).count();
     boolean isComplete = present > 0 && present == brokers.size();
-    String content = brokers.isEmpty() ? "no broker" : present + " of " + Plural.count(brokers.size(), "broker");
+    String content =
+        brokers.isEmpty() ? "no broker" : present + " of " + Plural.count(brokers.size(), "broker");
     steps.add(new Step("bundle", isComplete, file + " has the findings and " + content));
     archive.complete(json(Checkup.sorted(List.copyOf(findings)), FindingTexts.ENGLISH));
     return isComplete;
@@ -152,7 +156,8 @@ public final class DoctorCommand implements Callable<Integer> {
                 candidates.stream().map(Candidate::address).collect(Collectors.joining(",")));
         checkCluster(candidates);
         probe.ifPresent(this::probe);
-      } }
+      }
+    }
   }
 
   /** Returns the time to wait for a broker, which is short unless {@code --timeout} is given. */
@@ -198,7 +203,7 @@ public final class DoctorCommand implements Callable<Integer> {
         if (!metadata.brokers().isEmpty()) {
           steps.add(new Step("metadata", true, Plural.count(metadata.brokers().size(), "broker")));
           metadata.brokers().forEach(it -> routes.put(it.id(), address));
- List<Candidate> reachable = probeAdvertised(metadata);
+          List<Candidate> reachable = probeAdvertised(metadata);
           return reachable.isEmpty()
               ? List.of(new Candidate(address, standing(metadata)))
               : reachable;
@@ -237,7 +242,7 @@ public final class DoctorCommand implements Callable<Integer> {
               }));
       visit.standing().ifPresent(it -> reachable.add(new Candidate(broker.address(), it)));
       visit.standing().ifPresent(_ -> routes.put(broker.id(), broker.address()));
- observed.add(observation(broker, visit));
+      observed.add(observation(broker, visit));
     }
     findings.addAll(
         Checkup.of(
@@ -377,9 +382,10 @@ public final class DoctorCommand implements Callable<Integer> {
   }
 
   private String json(List<Finding> sorted, FindingTexts texts) {
-    return Json.write(object(
-        "steps", steps.stream().map(Step::asMap).toList(),
-        "findings", sorted.stream().map(finding -> asMap(finding, texts)).toList()));
+    return Json.write(
+        object(
+            "steps", steps.stream().map(Step::asMap).toList(),
+            "findings", sorted.stream().map(finding -> asMap(finding, texts)).toList()));
   }
 
   private static Style ink(Finding finding) {

@@ -1,6 +1,5 @@
 package io.dure.cli.cluster;
 
-import java.util.TreeMap;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dure.base.NodeId;
@@ -16,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -36,7 +36,8 @@ final class SupportBundle implements AutoCloseable {
   SupportBundle(Path file) {
     this.file = file;
     try {
-      Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+      Files.createFile(
+          file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
       zip = new ZipOutputStream(Files.newOutputStream(file));
     } catch (FileAlreadyExistsException _) {
       throw new CommandException(file + " already exists; choose another name for --bundle");

@@ -1,8 +1,8 @@
 package io.dure.cli.security;
 
-import io.dure.cli.client.AclSyntax;
 import static io.dure.text.Json.object;
 
+import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.DureAdmin;
 import io.dure.rpc.ClientAdminRequest.ListClients;
 import io.dure.rpc.ClientAdminRequest.Order;
@@ -49,24 +49,31 @@ record PasswordOverlap(long expiresMs, ListClients.Response users, long nowMs) {
     List<String> lines = new ArrayList<>();
     String summary =
         users.clients().isEmpty()
-            ? "no use is known from the last " + Units.formatDuration(nowMs - users.completeSinceMs())
+            ? "no use is known from the last "
+                + Units.formatDuration(nowMs - users.completeSinceMs())
             : "used by:";
     lines.add(
-        "previous password: expires in " + Units.formatDuration(expiresMs - nowMs) + "; " + summary);
+        "previous password: expires in "
+            + Units.formatDuration(expiresMs - nowMs)
+            + "; "
+            + summary);
     users.clients().stream().limit(MAX_LINES).forEach(it -> lines.add("  " + text(it)));
     if (users.clients().size() > MAX_LINES) {
       lines.add("  and further clients, which user show -o json lists");
     }
     users
         .missingBrokers()
-        .forEach(it -> lines.add("  broker " + it + " did not respond, so its clients are unknown"));
+        .forEach(
+            it -> lines.add("  broker " + it + " did not respond, so its clients are unknown"));
     return lines;
   }
 
   private String text(ClientStatus client) {
     ClientStatus.Key key = client.key();
     String name =
-        key.isOther() ? "other clients" : "%s (%s) at %s".formatted(key.clientId(), key.software(), key.host());
+        key.isOther()
+            ? "other clients"
+            : "%s (%s) at %s".formatted(key.clientId(), key.software(), key.host());
     String seen = "last seen " + Units.formatDuration(nowMs - client.lastSeenMs()) + " ago";
     return PrintableText.escape(name) + ", " + (client.connections() > 0 ? "connected" : seen);
   }

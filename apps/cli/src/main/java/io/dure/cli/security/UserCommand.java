@@ -1,8 +1,5 @@
 package io.dure.cli.security;
 
-import java.util.concurrent.ExecutionException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
-import java.util.LinkedHashMap;
 import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
@@ -20,12 +17,15 @@ import io.dure.security.Acl;
 import io.dure.text.Json;
 import io.dure.text.ShellWord;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.RetriableException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,7 +51,13 @@ final class UserPasswordCommand implements Callable<Integer> {
       return 0;
     }
     String result = "changed the password of %s; existing connections remain open".formatted(name);
-    change(cluster, name, password, fileOptions, result, (users, next) -> users.setPassword(name, next));
+    change(
+        cluster,
+        name,
+        password,
+        fileOptions,
+        result,
+        (users, next) -> users.setPassword(name, next));
     return 0;
   }
 
@@ -64,7 +71,14 @@ final class UserPasswordCommand implements Callable<Integer> {
    *
    * @param result the first line of the output
    */
-  static void change(ClusterOptions cluster, String name, PasswordOptions password, ClientFileOptions fileOptions, String result, Store store) throws Exception {
+  static void change(
+      ClusterOptions cluster,
+      String name,
+      PasswordOptions password,
+      ClientFileOptions fileOptions,
+      String result,
+      Store store)
+      throws Exception {
     try (Admin admin = cluster.connection().majorityAdmin()) {
       SaslListener port = SaslListener.find(cluster, admin);
       var users = new ScramUsers(admin);
@@ -72,7 +86,11 @@ final class UserPasswordCommand implements Callable<Integer> {
         throw new CommandException(UserCommand.noSuchUser(name));
       }
       ClientLogin login = port.login(cluster, name, password.password());
-      Optional<Path> own = cluster.settings().clientFile().filter(_ -> cluster.settings().loginName().equals(Optional.of(name)));
+      Optional<Path> own =
+          cluster
+              .settings()
+              .clientFile()
+              .filter(_ -> cluster.settings().loginName().equals(Optional.of(name)));
       // The client file that commands detect automatically must receive the new password.
       Path usual =
           own.filter(_ -> cluster.selection().file().isEmpty())
@@ -98,9 +116,8 @@ final class UserPasswordCommand implements Callable<Integer> {
                   "client",
                   ClientFileOptions.asMap(files, login, password.isGenerated())),
               String.join(System.lineSeparator(), lines));
- } }
-
-  
+    }
+  }
 
   /** Sets the password and then publishes the files that contain it. */
   static void set(ScramUsers users, ClientLogin login, ClientFiles files)
@@ -112,9 +129,9 @@ final class UserPasswordCommand implements Callable<Integer> {
       throws ExecutionException, InterruptedException, IOException {
     try {
       store.store(users, login.password());
-    } catch (ExecutionException | RetriableException failure) {
+    } catch (ExecutionException | KafkaException failure) {
       Throwable cause = failure instanceof ExecutionException ? failure.getCause() : failure;
-      if (cause instanceof RetriableException) {
+      if (cause instanceof RetriableException || failure.getCause() instanceof IOException) {
         String where =
             files
                 .keepPrepared()

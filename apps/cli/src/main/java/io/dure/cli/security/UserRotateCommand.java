@@ -56,7 +56,9 @@ final class UserRotateCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     if (finish ? overlap.isPresent() || !password.isGenerated() : force) {
       throw new CommandException(
-          finish ? "--finish takes neither an overlap nor a password" : "--force requires --finish");
+          finish
+              ? "--finish takes neither an overlap nor a password"
+              : "--force requires --finish");
     }
     long overlapMs = overlapMs();
     DureAdmin admin = cluster.connection().dureAdmin();
@@ -66,6 +68,11 @@ final class UserRotateCommand implements Callable<Integer> {
     } else if (finish) {
       finish(admin);
       return 0;
+    } else if (current.previousExpiresMs().isPresent() && password.isGenerated()) {
+      // The files of an interrupted rotation may have the only copy of its password.
+      throw new CommandException(
+          "the password of %s has already been rotated%nWhen its clients have the new one, run: %s --finish"
+              .formatted(name, command()));
     }
     String result =
         "rotated the password of %s; the previous one works for %s, or until %s --finish"

@@ -63,10 +63,10 @@ public final class MetricsPage implements Page {
 
   @Override
   public Response handle(Query query) throws IOException {
- return new Response(200, PrometheusTextFormatWriter.CONTENT_TYPE, text());
- }
+    return new Response(200, PrometheusTextFormatWriter.CONTENT_TYPE, text());
+  }
 
- public byte[] text() throws IOException {
+  public byte[] text() throws IOException {
     var page = new Series();
     requests(page, nodeView.metrics());
     page.throttled(

@@ -41,11 +41,17 @@ public final class DiagnosticsRequests {
         (request, context, done, rejected) -> {
           String silence = "Broker " + request.node().value() + " did not respond.";
           Consumer<Optional<CollectDiagnostics.Response>> respond =
-              it -> it.ifPresentOrElse(done, () -> rejected.accept(new Denial(WireError.REQUEST_TIMED_OUT, silence)));
+              it ->
+                  it.ifPresentOrElse(
+                      done,
+                      () -> rejected.accept(new Denial(WireError.REQUEST_TIMED_OUT, silence)));
           if (request.node().equals(cluster.self())) {
             collect(respond);
           } else {
-            cluster.requests().request(request.node(), request, cluster.nowMs() + TIMEOUT_MS, context.loop(), respond);
+            cluster
+                .requests()
+                .request(
+                    request.node(), request, cluster.nowMs() + TIMEOUT_MS, context.loop(), respond);
           }
         });
   }

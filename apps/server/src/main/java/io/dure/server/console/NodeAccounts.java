@@ -1,7 +1,5 @@
 package io.dure.server.console;
 
-import io.dure.wire.ClientSoftware;
-import io.dure.wire.ClientActivity;
 import io.dure.broker.ApiHandlers;
 import io.dure.http.login.Accounts;
 import io.dure.metadata.Access;
@@ -10,6 +8,8 @@ import io.dure.net.login.UserPasswords;
 import io.dure.net.login.UserPasswords.Verdict;
 import io.dure.net.tls.Tls;
 import io.dure.security.TokenCheck;
+import io.dure.wire.ClientActivity;
+import io.dure.wire.ClientSoftware;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -37,9 +37,9 @@ public record NodeAccounts(
     List<Verdict> verdicts = passwords.stream().map(it -> it.check(user, password)).toList();
     if (verdicts.contains(Verdict.RIGHT)) {
       return Check.RIGHT;
- } else if (verdicts.contains(Verdict.PREVIOUS)) {
- return Check.PREVIOUS;
- }
+    } else if (verdicts.contains(Verdict.PREVIOUS)) {
+      return Check.PREVIOUS;
+    }
     return verdicts.contains(Verdict.UNDECIDED) ? Check.UNDECIDED : Check.WRONG;
   }
 
@@ -48,12 +48,18 @@ public record NodeAccounts(
   public void onLogin(String user, Check check, String service, String host) {
     // Programs on one host share a row, so those with the new password must not hide the others.
     String clientId = check == Check.PREVIOUS ? service + "-previous-password" : service;
-    var source = new ClientActivity.Source("User:" + user, clientId, new ClientSoftware("HTTP", "client"), host, 0);
+    var source =
+        new ClientActivity.Source(
+            "User:" + user, clientId, new ClientSoftware("HTTP", "client"), host, 0);
     passwords.stream()
         .map(it -> it.passwordId(user, check == Check.PREVIOUS))
         .filter(id -> id != 0)
         .findFirst()
-        .ifPresent(id -> handlers.get().ifPresent(it -> it.clientRequests().clients().table().withoutConnection(source).onLogin(id)));
+        .ifPresent(id ->
+            handlers
+                .get()
+                .ifPresent(it ->
+                    it.clientRequests().clients().table().withoutConnection(source).onLogin(id)));
   }
 
   @Override

@@ -13,8 +13,8 @@ import io.dure.text.Version;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.time.Instant;
-import java.time.ZonedDateTime;
 import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -30,7 +30,8 @@ import java.util.stream.Stream;
  *
  * @param startup the startup settings, with their secrets
  */
-public record NodeDiagnostics(Map<String, String> startup, Callable<String> metrics, Supplier<String> log) {
+public record NodeDiagnostics(
+    Map<String, String> startup, Callable<String> metrics, Supplier<String> log) {
   /** Keeps the response within the size of a message between brokers. */
   private static final int MAX_PART_CHARS = 1 << 20;
 
@@ -50,19 +51,21 @@ public record NodeDiagnostics(Map<String, String> startup, Callable<String> metr
   }
 
   private static String limited(String text) {
-    return text.length() <= MAX_PART_CHARS ? text : text.substring(0, MAX_PART_CHARS) + "\n(truncated)\n";
+    return text.length() <= MAX_PART_CHARS
+        ? text
+        : text.substring(0, MAX_PART_CHARS) + "\n(truncated)\n";
   }
 
   private static String process() {
     return """
-        version: %s
-        java: %s %s
-        system: %s %s %s
-        processors: %d
-        maximum heap: %d bytes
-        started: %s
-        collected: %s
-        """
+    version: %s
+    java: %s %s
+    system: %s %s %s
+    processors: %d
+    maximum heap: %d bytes
+    started: %s
+    collected: %s
+    """
         .formatted(
             Version.TEXT,
             System.getProperty("java.vendor"),
@@ -90,10 +93,12 @@ public record NodeDiagnostics(Map<String, String> startup, Callable<String> metr
     return text.toString();
   }
 
-  private static void section(StringBuilder text, String title, Scope scope, Map<String, String> values) {
+  private static void section(
+      StringBuilder text, String title, Scope scope, Map<String, String> values) {
     text.append(values.isEmpty() ? "" : "[" + title + "]\n");
     new TreeMap<>(values)
-        .forEach((key, value) -> text.append(PrintableText.escape(line(scope, key, value))).append('\n'));
+        .forEach((key, value) ->
+            text.append(PrintableText.escape(line(scope, key, value))).append('\n'));
   }
 
   /** Shows only the values that are known to be no secret. */

@@ -31,8 +31,8 @@ public final class NodeUsers implements StoredPasswords {
   private volatile Names names = new Names(ClusterImage.EMPTY.credentials(), List.of());
 
   public NodeUsers(Supplier<Optional<Node>> node, Clock clock) {
- this.node = node;
- this.clock = clock;
+    this.node = node;
+    this.clock = clock;
   }
 
   private ClusterImage image() {
@@ -46,7 +46,11 @@ public final class NodeUsers implements StoredPasswords {
 
   @Override
   public Optional<ScramCredential> previous(ScramMechanism mechanism, String user) {
-    return image().credentials().previous(user).filter(it -> it.isValidAt(clock.wallMs())).map(it -> it.credentials().get(mechanism));
+    return image()
+        .credentials()
+        .previous(user)
+        .filter(it -> it.isValidAt(clock.wallMs()))
+        .map(it -> it.credentials().get(mechanism));
   }
 
   @Override

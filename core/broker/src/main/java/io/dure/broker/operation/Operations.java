@@ -1,6 +1,5 @@
 package io.dure.broker.operation;
 
-import io.dure.rpc.CollectDiagnostics;
 import io.dure.base.Check;
 import io.dure.broker.audit.AuditTrail;
 import io.dure.broker.audit.Changes;
@@ -12,6 +11,7 @@ import io.dure.broker.request.Handler;
 import io.dure.broker.request.RequestContext;
 import io.dure.metadata.ClusterImage;
 import io.dure.rpc.AdminRequest;
+import io.dure.rpc.CollectDiagnostics;
 import io.dure.security.AclOperation;
 import io.dure.wire.ErrorResponses;
 import io.dure.wire.WireError;
@@ -196,7 +196,8 @@ public final class Operations {
    */
   public boolean isAvailable(AdminRequest<?> request) {
     return cluster.hasCaughtUp()
-        || request instanceof AdminRequest.DescribeNode || request instanceof CollectDiagnostics
+        || request instanceof AdminRequest.DescribeNode
+        || request instanceof CollectDiagnostics
         || request instanceof AdminRequest.RunCheckup;
   }
 

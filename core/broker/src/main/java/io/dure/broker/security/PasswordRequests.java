@@ -6,11 +6,11 @@ import io.dure.broker.forward.ControllerForwarder;
 import io.dure.broker.operation.Operations;
 import io.dure.broker.operation.Permission;
 import io.dure.broker.request.Cluster;
+import io.dure.broker.request.Denial;
 import io.dure.broker.request.MetadataLag;
 import io.dure.broker.request.RequestContext;
 import io.dure.metadata.CredentialsImage;
 import io.dure.metadata.FeatureLevel;
-import io.dure.broker.request.Denial;
 import io.dure.rpc.PasswordAdminRequest.ChangePassword;
 import io.dure.rpc.PasswordAdminRequest.DescribePassword;
 import io.dure.rpc.PeerRequest;
@@ -42,7 +42,8 @@ record PasswordRequests(Cluster cluster) {
     Map<ScramMechanism, DescribePassword.Salt> salts = new EnumMap<>(ScramMechanism.class);
     credentials
         .of(user)
-        .forEach((key, it) -> salts.put(key, new DescribePassword.Salt(it.salt(), it.iterations())));
+        .forEach(
+            (key, it) -> salts.put(key, new DescribePassword.Salt(it.salt(), it.iterations())));
     return new DescribePassword.Response(
         salts,
         credentials

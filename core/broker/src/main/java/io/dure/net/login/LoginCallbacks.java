@@ -1,10 +1,10 @@
 package io.dure.net.login;
 
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
-import java.util.Optional;
 import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the callbacks of a {@code kafka-clients} {@code SaslServer} during one authentication.

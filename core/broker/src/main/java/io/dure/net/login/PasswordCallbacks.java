@@ -1,9 +1,6 @@
 package io.dure.net.login;
 
 import io.dure.net.login.UserPasswords.Verdict;
-import org.jspecify.annotations.Nullable;
-import javax.security.sasl.SaslException;
-import javax.security.sasl.SaslServer;
 import io.dure.security.ScramMechanism;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -14,9 +11,12 @@ import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.NameCallback;
 import javax.security.auth.callback.UnsupportedCallbackException;
 import javax.security.auth.login.AppConfigurationEntry;
+import javax.security.sasl.SaslException;
+import javax.security.sasl.SaslServer;
 import org.apache.kafka.common.security.plain.PlainAuthenticateCallback;
 import org.apache.kafka.common.security.scram.ScramCredentialCallback;
 import org.apache.kafka.common.security.token.delegation.internals.DelegationTokenCredentialCallback;
+import org.jspecify.annotations.Nullable;
 
 /** The callback handler for a password authentication. */
 final class PasswordCallbacks implements LoginCallbacks {
@@ -66,14 +66,15 @@ final class PasswordCallbacks implements LoginCallbacks {
         UserPasswords.Result result = passwords.check(user, plain.password());
         undecided = result.verdict() == Verdict.UNDECIDED;
         plainPasswordId = result.passwordId();
-        plain.authenticated(result.verdict() == Verdict.RIGHT || result.verdict() == Verdict.PREVIOUS);
+        plain.authenticated(
+            result.verdict() == Verdict.RIGHT || result.verdict() == Verdict.PREVIOUS);
       }
       case DelegationTokenCredentialCallback
               _ -> {} // leave the owner unset: delegation tokens are not supported
       case ScramCredentialCallback scram -> {
         ScramMechanism hash = mechanism.scram().orElseThrow();
         candidates = passwords.credential(hash, user, fromBroker);
- candidates.ifPresentOrElse(scram::scramCredential, () -> undecided = true);
+        candidates.ifPresentOrElse(scram::scramCredential, () -> undecided = true);
       }
       default -> throw new UnsupportedCallbackException(callback);
     }

@@ -169,7 +169,8 @@ final class SaslExchange {
         lifetimeMs.isPresent()
             ? OptionalLong.of(clock.nowMs() + lifetimeMs.getAsLong())
             : OptionalLong.empty();
-    return new Result.Done(last, new Session(mechanism, user, endsMs, callbacks.passwordId()), lifetimeMs.orElse(0));
+    return new Result.Done(
+        last, new Session(mechanism, user, endsMs, callbacks.passwordId()), lifetimeMs.orElse(0));
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.dure.net.login;
 
-import java.util.stream.Stream;
 import io.dure.net.login.ScramCandidates.Candidate;
 import io.dure.security.ScramMechanism;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.security.scram.ScramCredential;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 
@@ -75,8 +75,7 @@ public final class UserPasswords {
     return new UserPasswords(Map.of(), Optional.empty(), stored, List.of(Mechanism.PLAIN));
   }
 
-  static ScramFormatter formatter(ScramMechanism mechanism)
-      throws GeneralSecurityException {
+  static ScramFormatter formatter(ScramMechanism mechanism) throws GeneralSecurityException {
     return new ScramFormatter(
         org.apache.kafka.common.security.scram.internals.ScramMechanism.forMechanismName(
             mechanism.saslName()));
@@ -143,7 +142,8 @@ public final class UserPasswords {
             || brokers
                 .filter(account -> account.user().equals(user) && same(account.password(), given))
                 .isPresent();
-    if (right) { return new Result(Verdict.RIGHT, 0);
+    if (right) {
+      return new Result(Verdict.RIGHT, 0);
     }
     boolean hashed = false;
     for (ScramMechanism mechanism : usable) {
@@ -216,7 +216,9 @@ public final class UserPasswords {
     } else if (found.isEmpty() && stored.isLoaded()) {
       found = List.of(new Candidate(mock, 0));
     }
-    return found.isEmpty() ? Optional.empty() : Optional.of(new ScramCandidates(mechanism, found.getFirst(), found.getLast()));
+    return found.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new ScramCandidates(mechanism, found.getFirst(), found.getLast()));
   }
 
   /**

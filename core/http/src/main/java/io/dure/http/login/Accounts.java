@@ -35,8 +35,8 @@ public interface Accounts {
   List<TokenCheck> checkToken(String token);
 
   /**
-   * Returns a string that changes whenever the set of the user's valid passwords changes, or empty if the user does
-   * not exist.
+   * Returns a string that changes whenever the set of the user's valid passwords changes, or empty
+   * if the user does not exist.
    */
   Optional<String> passwordVersion(String user);
 

@@ -1,10 +1,10 @@
 package io.dure.http.login;
 
-import java.util.Optional;
 import io.dure.http.login.Accounts.Check;
 import io.dure.text.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -33,23 +33,25 @@ final class RecentPasswords {
     String key = Sessions.hash(salt + Json.write(credentials));
     Optional<Check> recent = recent(key, nowMs);
     if (recent.isPresent()) {
- return recent.get();
- }
+      return recent.get();
+    }
     Check check = verify.get();
     if (check == Check.RIGHT || check == Check.PREVIOUS) {
- remember(key, new Verified(check, nowMs));
+      remember(key, new Verified(check, nowMs));
     }
     return check;
   }
 
   private synchronized Optional<Check> recent(String key, long nowMs) {
- return Optional.ofNullable(verified.get(key)).filter(it -> nowMs - it.atMs < EXPIRY_MS).map(Verified::check);
+    return Optional.ofNullable(verified.get(key))
+        .filter(it -> nowMs - it.atMs < EXPIRY_MS)
+        .map(Verified::check);
   }
 
   private synchronized void remember(String key, Verified result) {
- verified.putLast(key, result);
- if (verified.size() > MAX_ENTRIES) {
- verified.pollFirstEntry();
+    verified.putLast(key, result);
+    if (verified.size() > MAX_ENTRIES) {
+      verified.pollFirstEntry();
     }
   }
 }

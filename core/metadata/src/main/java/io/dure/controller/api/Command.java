@@ -1,12 +1,12 @@
 package io.dure.controller.api;
 
-import io.dure.metadata.PasswordChange;
 import io.dure.base.NodeId;
 import io.dure.base.TopicId;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.JoinTokenEvent;
 import io.dure.metadata.JoinTokenImage;
 import io.dure.metadata.MirrorChange;
+import io.dure.metadata.PasswordChange;
 import io.dure.metadata.QuotaEntity;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.team.TeamChange;

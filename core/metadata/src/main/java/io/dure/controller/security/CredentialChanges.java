@@ -1,20 +1,21 @@
 package io.dure.controller.security;
 
-import io.dure.text.ShellWord;
 import static io.dure.text.ProgramName.DURE;
-import java.util.List;
-import io.dure.metadata.CredentialsImage;
-import io.dure.metadata.PasswordChange;
-import io.dure.security.PreviousPassword;
+
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.ControllerContext;
+import io.dure.metadata.CredentialsImage;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.PasswordChange;
+import io.dure.security.PreviousPassword;
 import io.dure.security.ScramCredential;
 import io.dure.security.ScramMechanism;
+import io.dure.text.ShellWord;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -69,7 +70,8 @@ public final class CredentialChanges {
     String user = change.user();
     List<MetadataRecord> records = new ArrayList<>();
     if (image.of(user).isEmpty()) {
-      return new CommandResult.Rejected(CommandResult.Result.rejected(WireError.RESOURCE_NOT_FOUND, "The user does not exist."));
+      return new CommandResult.Rejected(
+          CommandResult.Result.rejected(WireError.RESOURCE_NOT_FOUND, "The user does not exist."));
     } else if (change instanceof PasswordChange.Rotate rotate) {
       boolean overlaps = image.previous(user).filter(it -> it.isValidAt(wallMs)).isPresent();
       if (overlaps && change.isAppliedIn(image)) {
@@ -79,30 +81,40 @@ public final class CredentialChanges {
       if (rejection.isPresent()) {
         return new CommandResult.Rejected(rejection.get());
       }
-      rotate.credentials().forEach((key, it) -> records.add(new MetadataRecord.ScramCredentialChanged(user, key, Optional.of(it))));
+      rotate
+          .credentials()
+          .forEach((key, it) ->
+              records.add(new MetadataRecord.ScramCredentialChanged(user, key, Optional.of(it))));
       var previous = new PreviousPassword(image.of(user), wallMs + rotate.overlapMs());
       records.add(new MetadataRecord.PreviousPasswordChanged(user, Optional.of(previous)));
     } else if (!change.isAppliedIn(image)) {
       records.add(new MetadataRecord.PreviousPasswordChanged(user, Optional.empty()));
     }
-    return new SecurityRecords(context).appendOrReject(records, new CommandResult.SecurityChanged());
+    return new SecurityRecords(context)
+        .appendOrReject(records, new CommandResult.SecurityChanged());
   }
 
   private static Optional<CommandResult.Result> rejection(
-      PasswordChange.Rotate rotate, Map<ScramMechanism, ScramCredential> current, boolean overlaps) {
+      PasswordChange.Rotate rotate,
+      Map<ScramMechanism, ScramCredential> current,
+      boolean overlaps) {
     if (overlaps) {
       return rejected(
           WireError.INVALID_REQUEST,
           "The password from before the last rotation is still valid, and a user has at most two. First run: %s user rotate %s --finish"
               .formatted(DURE, ShellWord.quote(rotate.user())));
-    } else if (rotate.overlapMs() <= 0 || rotate.overlapMs() > PasswordChange.Rotate.MAX_OVERLAP_MS) {
+    } else if (rotate.overlapMs() <= 0
+        || rotate.overlapMs() > PasswordChange.Rotate.MAX_OVERLAP_MS) {
       return rejected(WireError.INVALID_REQUEST, "The overlap must be positive, and at most 365d.");
     }
     for (Map.Entry<ScramMechanism, ScramCredential> each : current.entrySet()) {
       ScramCredential now = each.getValue();
       ScramCredential next = rotate.credentials().get(each.getKey());
-      if (next == null || !next.salt().equals(now.salt()) || next.iterations() != now.iterations()) {
-        return rejected(WireError.INVALID_REQUEST, "The password has changed meanwhile. Try again.");
+      if (next == null
+          || !next.salt().equals(now.salt())
+          || next.iterations() != now.iterations()) {
+        return rejected(
+            WireError.INVALID_REQUEST, "The password has changed meanwhile. Try again.");
       } else if (next.equals(now)) {
         return rejected(WireError.UNACCEPTABLE_CREDENTIAL, "The new password is the current one.");
       }

@@ -63,7 +63,9 @@ record OwnChanges(ClusterImage before, ClusterImage after) {
               "%s credentials of user %s",
               r.credential().isPresent() ? "set" : "deleted", r.user());
       case MetadataRecord.PreviousPasswordChanged r ->
-          entry("%s the previous password of user %s", r.password().isPresent() ? "set" : "revoked", r.user());
+          entry(
+              "%s the previous password of user %s",
+              r.password().isPresent() ? "set" : "revoked", r.user());
       case MetadataRecord.QuotaChanged r ->
           entry(
               "changed the quotas of %s: %s",

@@ -39,8 +39,7 @@ class PasswordRotationTest {
   void bothPasswordsAreKeptAlsoInASnapshotUntilTheRotationIsFinished() {
     assertThat(rejection(new Rotate("ann", SECOND, HOUR_MS))).isEmpty();
 
-    CredentialsImage loaded =
-        ClusterImage.EMPTY.apply(cluster.image.toRecords(), 1).credentials();
+    CredentialsImage loaded = ClusterImage.EMPTY.apply(cluster.image.toRecords(), 1).credentials();
     assertThat(loaded.of("ann")).isEqualTo(SECOND);
     assertThat(loaded.previous("ann").orElseThrow().credentials()).isEqualTo(FIRST);
 

@@ -1,6 +1,5 @@
 package io.dure.metadata.format;
 
-import io.dure.security.PreviousPassword;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,6 +40,7 @@ import io.dure.model.RestoreOptions;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.PermissionType;
+import io.dure.security.PreviousPassword;
 import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
 import io.dure.security.ScramCredential;
@@ -175,8 +175,14 @@ class MetadataCodecTest {
                   new Team.Limits(
                       Optional.of(1L << 41), Optional.of(3), Optional.of(5L), Optional.empty()))),
           new MetadataRecord.TeamRemoved("web"),
-          new MetadataRecord.PreviousPasswordChanged("ann", Optional.of(new PreviousPassword(
-              Map.of(ScramMechanism.SHA_512, new ScramCredential("c2FsdA==", "a2V5", "a2V5", 4_096)), 1L << 41))),
+          new MetadataRecord.PreviousPasswordChanged(
+              "ann",
+              Optional.of(
+                  new PreviousPassword(
+                      Map.of(
+                          ScramMechanism.SHA_512,
+                          new ScramCredential("c2FsdA==", "a2V5", "a2V5", 4_096)),
+                      1L << 41))),
           new MetadataRecord.TeamMemberChanged(new TeamMember("User:ann", "web", TeamRole.OWNER)),
           new MetadataRecord.TeamMemberRemoved("User:ann"),
           new MetadataRecord.StorageNameSet(TopicId.METADATA, "orders+01"),

@@ -99,9 +99,13 @@ public record ClientQueries(ClientTable table, LongSupplier wallMs) {
       case ACTIVE -> row.connections > 0 || now.ms() - row.lastMs < ListClients.ACTIVE_MS;
       case FAILING -> row.errors.values().stream().anyMatch(it -> it.isFailing(now.ms()));
       case PREVIOUS_PASSWORD ->
-          image.credentials().previous(row.key.user())
-              .filter(previous -> previous.hasId(row.passwordId)
-                  || table.read(_ -> row.links.stream().anyMatch(it -> previous.hasId(it.passwordId))))
+          image
+              .credentials()
+              .previous(row.key.user())
+              .filter(previous ->
+                  previous.hasId(row.passwordId)
+                      || table.read(
+                          _ -> row.links.stream().anyMatch(it -> previous.hasId(it.passwordId))))
               .isPresent();
       case ALL -> true;
     };

@@ -1,6 +1,5 @@
 package io.dure.backup.core;
 
-import io.dure.metadata.MetadataRecord.PreviousPasswordChanged;
 import io.dure.config.BackupKeys;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
@@ -8,6 +7,7 @@ import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MetadataRecord.AclCreated;
 import io.dure.metadata.MetadataRecord.ConfigChanged;
+import io.dure.metadata.MetadataRecord.PreviousPasswordChanged;
 import io.dure.metadata.MetadataRecord.QuotaChanged;
 import io.dure.metadata.MetadataRecord.ScramCredentialChanged;
 import io.dure.metadata.QuotaEntity;
@@ -229,7 +229,8 @@ public final class MetadataRules {
   private Optional<Reason> obstacleTo(PreviousPasswordChanged password) {
     return hasUser(password.user())
         ? Optional.of(Reason.OWN_VALUE)
-        : Optional.of(Reason.FEATURE_LEVEL).filter(_ -> !password.requiredLevel().isReached(existing.image()));
+        : Optional.of(Reason.FEATURE_LEVEL)
+            .filter(_ -> !password.requiredLevel().isReached(existing.image()));
   }
 
   private boolean hasUser(String name) {

@@ -214,8 +214,7 @@ record PointContents(
     }
     return secret
         .filter(_ -> count > 0)
-        .map(it ->
-            Secrets.encrypt(encoded(all, PointContents::isPassword), it));
+        .map(it -> Secrets.encrypt(encoded(all, PointContents::isPassword), it));
   }
 
   private static boolean isPassword(MetadataRecord record) {

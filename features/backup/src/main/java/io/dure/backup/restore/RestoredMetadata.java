@@ -1,6 +1,5 @@
 package io.dure.backup.restore;
 
-import io.dure.metadata.MetadataRecord.PreviousPasswordChanged;
 import io.dure.backup.core.MetadataRules;
 import io.dure.backup.core.MetadataRules.Reason;
 import io.dure.backup.format.RestorePoint;
@@ -10,6 +9,7 @@ import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MetadataRecord.AclCreated;
 import io.dure.metadata.MetadataRecord.ConfigChanged;
+import io.dure.metadata.MetadataRecord.PreviousPasswordChanged;
 import io.dure.metadata.MetadataRecord.QuotaChanged;
 import io.dure.metadata.MetadataRecord.ScramCredentialChanged;
 import io.dure.metadata.QuotaEntity;

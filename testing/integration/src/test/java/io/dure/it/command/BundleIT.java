@@ -38,10 +38,11 @@ class BundleIT {
                 "backup.secret=planted-passphrase",
                 "create.users=app:planted-password",
                 "schema.registry.basic.auth.user.info=reader:planted-for-the-registry",
-                "sasl.oauthbearer.jwks.endpoint.url=https://ann:planted@127.0.0.1:1/keys?key=planted",
+                // Stands for any setting that is shown, and that has a URL with credentials.
+                "broker.rack=https://ann:planted@127.0.0.1/keys?key=planted",
                 "vendor.api.key=planted-in-an-unknown-setting",
                 "log.retention.ms=123456789")
-            .flatMap(it -> Stream.of("--set", it))
+            .flatMap(it -> Stream.of("-c", it))
             .toArray(String[]::new);
     try (SecureFork cluster = SecureFork.start(3, directory, settings)) {
       List<String> secrets = plantSecrets(cluster);
@@ -58,7 +59,7 @@ class BundleIT {
         assertThat(files.get(broker + "settings.txt"))
             .contains("backup.secret=(hidden)", "log.retention.ms=123456789", "segment.ms=7654321");
         assertThat(files.get(broker + "metrics.txt")).contains("dure_ready 1");
-        assertThat(files.get(broker + "log.txt")).contains("ready node=");
+        assertThat(files.get(broker + "log.txt")).contains("broker started in");
         assertThat(files.get(broker + "threads.txt")).contains("io.dure.runtime.loop.EventLoop");
       }
       files.forEach((name, text) -> assertThat(text).as(name).doesNotContain(secrets));
@@ -80,18 +81,24 @@ class BundleIT {
   private List<String> plantSecrets(SecureFork cluster) throws Exception {
     Path password = Files.writeString(directory.resolve("password"), "planted-for-shop");
     cluster.create("shop", "--write", "orders", "--password-file", password.toString());
-    assertSuccess(cluster.dure("admin", "", "topic", "create", "orders", "-c", "segment.ms=7654321"));
-    assertSuccess(cluster.dure("shop", "planted-value\n", "produce", "orders", "--key", "planted-key"));
+    assertSuccess(
+        cluster.dure("admin", "", "topic", "create", "orders", "-c", "segment.ms=7654321"));
+    assertSuccess(
+        cluster.dure("shop", "planted-value\n", "produce", "orders", "--key", "planted-key"));
     String login = Files.readString(cluster.client("shop"));
     Files.writeString(cluster.client("typo"), login.replace("planted-for-shop", "planted-typo"));
     Files.writeString(cluster.client("swap"), login.replace("\"shop\"", "\"planted-as-a-name\""));
     for (String user : List.of("typo", "swap")) {
-      assertThat(cluster.dure(user, "", "topic", "list").errors()).contains("Authentication failed");
+      assertThat(cluster.dure(user, "", "topic", "list").errors())
+          .contains("Authentication failed");
     }
     var secrets = new ArrayList<>(List.of(PLANTED, "PRIVATE KEY"));
     secrets.add(assertSuccess(cluster.dure("admin", "", "token")).out().strip());
     secrets.add(
-        cluster.settings("admin").get("sasl.jaas.config").replaceAll(".*password=\"(.*)\".*", "$1"));
+        cluster
+            .settings("admin")
+            .get("sasl.jaas.config")
+            .replaceAll(".*password=\"(.*)\".*", "$1"));
     return secrets;
   }
 

@@ -8,8 +8,8 @@ import static org.awaitility.Awaitility.await;
 import io.dure.it.fixture.ClusterFork;
 import io.dure.it.fixture.DureProcess;
 import io.dure.it.fixture.DureProcess.Result;
-import io.dure.test.FreePorts;
 import io.dure.it.fixture.SteadyLoad;
+import io.dure.test.FreePorts;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -45,7 +45,8 @@ class PasswordRotationIT {
     try (ClusterFork _ = start(3, 2_000)) {
       assertSuccess(dure("", "topic create orders -p 6 -r 3"));
       var load =
-          new SteadyLoad(cluster.bootstrap(), login("SCRAM-SHA-512", "first", "old"), "orders", 6, 5);
+          new SteadyLoad(
+              cluster.bootstrap(), login("SCRAM-SHA-512", "first", "old"), "orders", 6, 5);
       try (load) {
         load.awaitMore(100);
         rotate("second", "7d");
@@ -75,7 +76,8 @@ class PasswordRotationIT {
 
         assertThat(logins("second", "new")).containsOnly(true);
         assertThat(assertSuccess(dure("", "user show shop")).out())
-            .containsPattern("previous password: expires in 6d 23h; used by:\n  early .*, connected")
+            .containsPattern(
+                "previous password: expires in 6d 23h; used by:\n  early .*, connected")
             .doesNotContain("new", "registry");
         assertThat(logins("first", "old")).containsOnly(true);
         assertThat(logins("other", "wrong")).containsOnly(false);
@@ -133,7 +135,8 @@ class PasswordRotationIT {
   }
 
   private void rotate(String password, String overlap) throws Exception {
-    assertSuccess(dure(password, "user rotate shop --password-file - --no-files --overlap " + overlap));
+    assertSuccess(
+        dure(password, "user rotate shop --password-file - --no-files --overlap " + overlap));
   }
 
   private Result dure(String input, String command) throws Exception {
@@ -189,9 +192,13 @@ class PasswordRotationIT {
     String jaas =
         "org.apache.kafka.common.security.%sLoginModule required username=\"%s\" password=\"%s\";";
     return Map.of(
-        "client.id", clientId,
-        "security.protocol", "SASL_PLAINTEXT",
-        "sasl.mechanism", mechanism,
-        "sasl.jaas.config", jaas.formatted(module, user, password));
+        "client.id",
+        clientId,
+        "security.protocol",
+        "SASL_PLAINTEXT",
+        "sasl.mechanism",
+        mechanism,
+        "sasl.jaas.config",
+        jaas.formatted(module, user, password));
   }
 }

@@ -1,7 +1,5 @@
 package io.dure.sim.backup;
 
-import java.util.Map;
-import io.dure.metadata.PasswordChange;
 import static io.dure.sim.backup.ScriptedCluster.valuesIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +7,7 @@ import io.dure.backup.store.Workers.Lane;
 import io.dure.broker.request.InternalTopics;
 import io.dure.config.BackupKeys;
 import io.dure.controller.api.Command;
+import io.dure.metadata.PasswordChange;
 import io.dure.model.BackupStatus;
 import io.dure.model.RestoreOptions;
 import io.dure.rpc.BackupAdminRequest;
@@ -21,6 +20,7 @@ import io.dure.sim.SimClient;
 import io.dure.sim.broker.Client;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -152,7 +152,8 @@ class RestoreScenariosTest {
     }
     var next = new ScramCredential("c2FsdA==", "bmV4dA==", "bmV4dA==", 8_192);
     var credentials = Map.of(ScramMechanism.SHA_256, next, ScramMechanism.SHA_512, next);
-    source.admin.execute(new Command.ChangePassword(new PasswordChange.Rotate("user200", credentials, 3_600_000)));
+    source.admin.execute(
+        new Command.ChangePassword(new PasswordChange.Rotate("user200", credentials, 3_600_000)));
     StoredPoint point = source.point();
     ScriptedCluster target = newCluster();
     target.restartWith(BackupKeys.SECRET, "a passphrase", target.cluster.voters());

@@ -1,7 +1,5 @@
 package io.dure.sim.cost;
 
-import io.dure.metadata.PasswordChange;
-import io.dure.rpc.PasswordAdminRequest;
 import static io.dure.sim.cost.Allowance.ABORTED_SEARCH;
 import static io.dure.sim.cost.Allowance.EACH_SEGMENT;
 import static io.dure.sim.cost.SizedCluster.FIRST;
@@ -11,10 +9,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.TopicId;
 import io.dure.broker.request.FakeVolume;
 import io.dure.config.Feature;
+import io.dure.metadata.PasswordChange;
 import io.dure.metadata.team.Team;
 import io.dure.metadata.team.TeamChange;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.ClientAdminRequest;
+import io.dure.rpc.PasswordAdminRequest;
 import io.dure.rpc.TeamAdminRequest;
 import io.dure.runtime.partition.api.Partitions;
 import java.util.List;
@@ -210,7 +210,9 @@ final class RequestScenarios {
         new byte[32]);
     requests.send(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS);
     requests.send(new PasswordAdminRequest.DescribePassword("ann"));
-    requests.reject(new PasswordAdminRequest.ChangePassword(new PasswordChange.Finish("nobody")), "does not exist");
+    requests.reject(
+        new PasswordAdminRequest.ChangePassword(new PasswordChange.Finish("nobody")),
+        "does not exist");
     Stream.of(ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE)
         .forEach(it -> requests.reject(it, Errors.ILLEGAL_SASL_STATE));
     Stream.of(
