@@ -309,6 +309,7 @@ class ArchitectureTest {
             "security",
             "doctor",
             "pki",
+            "metadata.password",
             "metadata.backup",
             "metadata.team",
             "search",

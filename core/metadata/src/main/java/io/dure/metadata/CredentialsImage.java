@@ -1,6 +1,7 @@
 package io.dure.metadata;
 
 import io.dure.base.SortedTree;
+import io.dure.metadata.password.PasswordChange;
 import io.dure.security.PreviousPassword;
 import io.dure.security.ScramCredential;
 import io.dure.security.ScramMechanism;
@@ -38,6 +39,14 @@ public final class CredentialsImage {
   /** Returns the password that the user's last rotation replaced, which may have expired. */
   public Optional<PreviousPassword> previous(String user) {
     return users.get(user).flatMap(User::previous);
+  }
+
+  public boolean hasApplied(PasswordChange change) {
+    return switch (change) {
+      case PasswordChange.Rotate it ->
+          of(it.user()).equals(it.credentials()) && previous(it.user()).isPresent();
+      case PasswordChange.Finish it -> previous(it.user()).isEmpty();
+    };
   }
 
   /** Returns the sorted names of all users that have a credential. */

@@ -1,7 +1,7 @@
 package io.dure.rpc;
 
 import io.dure.codec.Id;
-import io.dure.metadata.PasswordChange;
+import io.dure.metadata.password.PasswordChange;
 import io.dure.security.ScramMechanism;
 import java.util.Map;
 import java.util.Optional;

@@ -7,7 +7,7 @@ import io.dure.codec.Id;
 import io.dure.codec.Tag;
 import io.dure.metadata.JoinTokenEvent;
 import io.dure.metadata.JoinTokenImage;
-import io.dure.metadata.PasswordChange;
+import io.dure.metadata.password.PasswordChange;
 import io.dure.metadata.team.TeamChange;
 import io.dure.metadata.team.TeamUsage;
 import io.dure.security.AclOperation;

@@ -7,7 +7,7 @@ import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.DureAdmin;
 import io.dure.cli.terminal.CommandException;
 import io.dure.client.ScramKeys;
-import io.dure.metadata.PasswordChange;
+import io.dure.metadata.password.PasswordChange;
 import io.dure.rpc.PasswordAdminRequest.ChangePassword;
 import io.dure.rpc.PasswordAdminRequest.DescribePassword;
 import io.dure.security.ScramCredential;

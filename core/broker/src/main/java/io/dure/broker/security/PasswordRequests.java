@@ -71,7 +71,7 @@ record PasswordRequests(Cluster cluster) {
             MetadataLag.await(
                 cluster,
                 context.loop(),
-                image -> request.change().isAppliedIn(image.credentials()),
+                image -> image.credentials().hasApplied(request.change()),
                 () -> done.accept(new ChangePassword.Response()));
           } else {
             Optional<String> message = outcome.flatMap(PeerRequest.Outcome::message);

@@ -7,7 +7,7 @@ import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.ControllerContext;
 import io.dure.metadata.CredentialsImage;
 import io.dure.metadata.MetadataRecord;
-import io.dure.metadata.PasswordChange;
+import io.dure.metadata.password.PasswordChange;
 import io.dure.security.PreviousPassword;
 import io.dure.security.ScramCredential;
 import io.dure.security.ScramMechanism;
@@ -74,7 +74,7 @@ public final class CredentialChanges {
           CommandResult.Result.rejected(WireError.RESOURCE_NOT_FOUND, "The user does not exist."));
     } else if (change instanceof PasswordChange.Rotate rotate) {
       boolean overlaps = image.previous(user).filter(it -> it.isValidAt(wallMs)).isPresent();
-      if (overlaps && change.isAppliedIn(image)) {
+      if (overlaps && image.hasApplied(change)) {
         return new CommandResult.SecurityChanged();
       }
       Optional<CommandResult.Result> rejection = rejection(rotate, image.of(user), overlaps);
@@ -87,7 +87,7 @@ public final class CredentialChanges {
               records.add(new MetadataRecord.ScramCredentialChanged(user, key, Optional.of(it))));
       var previous = new PreviousPassword(image.of(user), wallMs + rotate.overlapMs());
       records.add(new MetadataRecord.PreviousPasswordChanged(user, Optional.of(previous)));
-    } else if (!change.isAppliedIn(image)) {
+    } else if (!image.hasApplied(change)) {
       records.add(new MetadataRecord.PreviousPasswordChanged(user, Optional.empty()));
     }
     return new SecurityRecords(context)

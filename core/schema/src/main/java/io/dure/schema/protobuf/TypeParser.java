@@ -20,11 +20,15 @@ final class TypeParser {
   private static final Pattern SCALAR =
       Pattern.compile("[su]?int(32|64)|s?fixed(32|64)|double|float|bool|string|bytes");
 
+  /** Each range of a statement gets a copy of its options, which could multiply a small text. */
+  private static final int MAX_COPIED_OPTION_BYTES = 1 << 20;
+
   final boolean proto3;
   boolean declaresEntries;
   boolean hasMessageAfterMap;
 
   private final Tokens in;
+  private long copiedOptionBytes;
 
   TypeParser(Tokens in, boolean proto3) {
     this.in = in;
@@ -238,6 +242,11 @@ final class TypeParser {
     } while (in.accept(","));
     var shared = DescriptorProto.ExtensionRange.newBuilder();
     readOptions(() -> Options.read(in, shared));
+    long copies = message.getExtensionRangeCount() - start - 1L;
+    copiedOptionBytes += copies * shared.getOptions().getSerializedSize();
+    if (copiedOptionBytes > MAX_COPIED_OPTION_BYTES) {
+      throw in.error("too many extension ranges share their options");
+    }
     for (int i = start; shared.hasOptions() && i < message.getExtensionRangeCount(); i++) {
       message.getExtensionRangeBuilder(i).setOptions(shared.getOptions());
     }

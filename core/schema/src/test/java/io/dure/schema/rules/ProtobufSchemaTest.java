@@ -205,6 +205,14 @@ class ProtobufSchemaTest {
                     .mapToObj(it -> "message M" + it + "{}")
                     .collect(Collectors.joining())))
         .contains("more than 30000 declarations");
+    assertThat(
+            reason(
+                "message M { extensions "
+                    + "1,".repeat(2_000)
+                    + "2 [(a) = '"
+                    + "a".repeat(1_000)
+                    + "']; }"))
+        .contains("share their options");
     for (int depth : new int[] {40, 150}) {
       var message = DescriptorProto.newBuilder().setName("M");
       for (int i = 0; i < depth; i++) {

@@ -7,7 +7,7 @@ import io.dure.backup.store.Workers.Lane;
 import io.dure.broker.request.InternalTopics;
 import io.dure.config.BackupKeys;
 import io.dure.controller.api.Command;
-import io.dure.metadata.PasswordChange;
+import io.dure.metadata.password.PasswordChange;
 import io.dure.model.BackupStatus;
 import io.dure.model.RestoreOptions;
 import io.dure.rpc.BackupAdminRequest;

@@ -1,4 +1,4 @@
-package io.dure.metadata;
+package io.dure.metadata.password;
 
 import io.dure.codec.Id;
 import io.dure.security.ScramCredential;
@@ -35,14 +35,6 @@ public sealed interface PasswordChange {
   /** Ends the validity of the previous password. */
   @Id(2)
   record Finish(String user) implements PasswordChange {}
-
-  default boolean isAppliedIn(CredentialsImage image) {
-    return switch (this) {
-      case Rotate it ->
-          image.of(user()).equals(it.credentials) && image.previous(user()).isPresent();
-      case Finish _ -> image.previous(user()).isEmpty();
-    };
-  }
 
   /** Returns the entry for the audit log. */
   default String text() {
