@@ -12,7 +12,6 @@ import io.dure.rpc.RegistryResponse.Page;
 import io.dure.rpc.RegistryResponse.Registered;
 import io.dure.rpc.RegistrySchema;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -46,10 +45,10 @@ public record RegistryClient(Function<RegistryRequest<RegistryResponse>, Registr
   /** Returns the entries of all pages of a list, which are read on demand. */
   public Stream<Entry> list(RegistryQuery.ListSchemas query) {
     return Stream.iterate(
-            read(query, Page.class),
-            Objects::nonNull,
-            page -> page.next().map(next -> read(query.after(next), Page.class)).orElse(null))
-        .flatMap(page -> page.entries().stream());
+            Optional.of(read(query, Page.class)),
+            Optional::isPresent,
+            page -> page.flatMap(Page::next).map(next -> read(query.after(next), Page.class)))
+        .flatMap(page -> page.orElseThrow().entries().stream());
   }
 
   /** Returns the live versions of a subject in ascending order; none if it does not exist. */

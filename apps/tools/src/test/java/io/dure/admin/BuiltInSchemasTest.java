@@ -156,6 +156,10 @@ class BuiltInSchemasTest {
       case RegistryQuery.GetById it -> first(entry -> entry.id() == it.id());
       case RegistryQuery.GetByGuid it -> first(entry -> entry.guid().equals(it.guid()));
       case RegistryQuery.GetVersion it -> first(entry -> entry.subject().equals(it.subject()));
+      // A first page can be empty, because the registry filters it.
+      case RegistryQuery.ListSchemas it when it.after().isEmpty() ->
+          new RegistryResponse.Page(
+              List.of(), Optional.of(new RegistryResponse.SubjectVersion("", 1)));
       default -> new RegistryResponse.Page(entries, Optional.empty());
     };
   }
