@@ -31,7 +31,7 @@ function errors(client) {
     it => it.count.perSecond > 0 || (!it.isRoutine && client.lastSeenMs - it.lastMs < QUIET_MS),
   );
   if (!last) return client.errors.perSecond > 0 ? rate(client.errors) : '';
-  return h('span', {class: last.isRoutine ? 'soft' : 'badtext'}, rate(client.errors) + ' ' + last.error);
+  return [rate(client.errors), ' ', h('small', {class: last.isRoutine ? 'soft' : 'badtext'}, last.error)];
 }
 
 function notes({truncated, restricted, missingBrokers}, ...command) {
@@ -74,12 +74,14 @@ function openList(main, given, tabs) {
     const {filter = '', sort, descending} = list.values();
     const value = VALUES[sortKey()];
     const matches = found.clients
-      .filter(({key}) => [userOf(key), nameOf(key), key.software, key.host].join('\n').toLowerCase().includes(filter.toLowerCase()))
+      .filter(({key}) =>
+        [userOf(key), nameOf(key), key.software, key.host].join('\n').toLowerCase().includes(filter.toLowerCase()),
+      )
       .sort((a, b) => (sort && !descending ? value(a) - value(b) : value(b) - value(a)));
     const heads = [
       [t('cl_id')],
       [t('user')],
-      [t('cl_software'), 'minor'],
+      [t('cl_software')],
       [t('cl_address')],
       ...['connections', 'in', 'out', 'requests', 'errors'].map(key => [t('cl_' + key), 'num', key]),
     ];
@@ -105,21 +107,53 @@ function details(client) {
     cl_seen: time(client.lastSeenMs),
     cl_received: traffic(client.receivedBytes),
     cl_sent: traffic(client.sentBytes),
-    cl_kinds: Object.entries(client.requestsByKind).map(([kind, n]) => `${kind} ${count(n)}`).join(', '),
+    cl_kinds: Object.entries(client.requestsByKind)
+      .map(([kind, n]) => `${kind} ${count(n)}`)
+      .join(', '),
     cl_throttled: t('cl_seconds', {n: count(client.throttledMs.total / 1000)}),
     cl_producerids: count(client.producerIds.total),
     cl_logins: count(client.failedLogins.total),
   };
   const card = (heads, rows) =>
-    rows.length > 0 && h('section', {class: 'card'}, listTable(heads.map(([key, kind]) => [t(key), kind]), rows));
+    rows.length > 0 &&
+    h(
+      'section',
+      {class: 'card'},
+      listTable(
+        heads.map(([key, kind]) => [t(key), kind]),
+        rows,
+      ),
+    );
   return [
-    h('section', {class: 'card'}, h('dl', {}, Object.entries(facts).map(([key, text]) => [h('dt', {class: 'soft'}, t(key)), h('dd', {}, text || '–')]))),
-    card(
-      [['cl_error'], ['cl_count', 'num'], ['cl_request'], ['topic'], ['time']],
-      client.failures.map(it => [h('span', {class: it.isRoutine ? null : 'badtext'}, it.error), count(it.count.total), it.api, it.topic, time(it.lastMs)]),
+    h(
+      'section',
+      {class: 'card'},
+      h(
+        'dl',
+        {},
+        Object.entries(facts).map(([key, text]) => [h('dt', {class: 'soft'}, t(key)), h('dd', {}, text || '–')]),
+      ),
     ),
     card(
-      [['cl_name'], ['cl_use'], ['cl_bytes', 'num'], ['cl_rate', 'num'], ['cl_batch', 'num'], ['cl_rejected', 'num'], ['cl_success']],
+      [['cl_error'], ['cl_count', 'num'], ['cl_request'], ['topic'], ['time']],
+      client.failures.map(it => [
+        h('span', {class: it.isRoutine ? null : 'badtext'}, it.error),
+        count(it.count.total),
+        it.api,
+        it.topic,
+        time(it.lastMs),
+      ]),
+    ),
+    card(
+      [
+        ['cl_name'],
+        ['cl_use'],
+        ['cl_bytes', 'num'],
+        ['cl_rate', 'num'],
+        ['cl_batch', 'num'],
+        ['cl_rejected', 'num'],
+        ['cl_success'],
+      ],
       client.uses.map(it => [
         h('a', {href: (it.kind === 'GROUP' ? '#/groups/' : '#/topics/') + encodeURIComponent(it.name)}, it.name),
         t('cl_' + it.kind),
@@ -137,7 +171,10 @@ function openOne(main, values) {
   const [principal, clientId, host] = ['principal', 'clientId', 'host'].map(name => values.get(name) ?? '');
   const body = h('div', {class: 'stack clients'}, t('loading'));
   const title = clientId || t(host ? 'cl_noid' : 'cl_other');
-  main.append(h('div', {class: 'head clients'}, h('h1', {}, h('a', {href: '#/clients'}, t('clients')), ' / ', title)), body);
+  main.append(
+    h('div', {class: 'head clients'}, h('h1', {}, h('a', {href: '#/clients'}, t('clients')), ' / ', title)),
+    body,
+  );
   const selection = [option('--user', userOf({principal})), option('--client-id', clientId), option('--address', host)];
   return reloading(
     body,
@@ -150,15 +187,27 @@ function openOne(main, values) {
     },
     found => [
       found.clients.length > 0 ? found.clients.map(details) : h('div', {class: 'card empty'}, t('noclientmatch')),
-      notes({...found, restricted: found.restricted && found.clients.length === 0}, 'client', 'describe', selection, '--all'),
+      notes(
+        {...found, restricted: found.restricted && found.clients.length === 0},
+        'client',
+        'describe',
+        selection,
+        '--all',
+      ),
     ],
   );
 }
 
 export function open(main, {argument, values, state}) {
   if (argument === 'one') return openOne(main, values);
-  const tab = (path, key) => h('a', {href: '#/clients' + path, 'aria-current': path.slice(1) === argument && 'page'}, t(key));
-  const tabs = h('nav', {class: 'tabs', 'aria-label': t('clients')}, tab('', 'cl_activity'), tab('/metrics', 'cl_pushed'));
+  const tab = (path, key) =>
+    h('a', {href: '#/clients' + path, 'aria-current': path.slice(1) === argument && 'page'}, t(key));
+  const tabs = h(
+    'nav',
+    {class: 'tabs', 'aria-label': t('clients')},
+    tab('', 'cl_activity'),
+    tab('/metrics', 'cl_pushed'),
+  );
   const view = argument === 'metrics' ? pushed.open(main, {state, tabs}) : openList(main, values, tabs);
   return {
     ...view,

@@ -20,7 +20,8 @@ addWords({
     cl_shown: 'The first {n} clients are shown. Filter to see others.',
     cl_truncated: 'Some clients are omitted or incomplete. The command can select them by user, ID or address.',
     cl_restricted: "Other users' clients are not shown without Describe on the cluster.",
-    cl_missing: 'The clients of these brokers are missing, because they did not respond or run an earlier release: {brokers}.',
+    cl_missing:
+      'The clients of these brokers are missing, because they did not respond or run an earlier release: {brokers}.',
     cl_open: '{open} open, {total} in total',
     cl_seen: 'Last seen',
     cl_received: 'Received',
