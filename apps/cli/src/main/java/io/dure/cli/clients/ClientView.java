@@ -9,7 +9,6 @@ import io.dure.rpc.ClientAdminRequest.ListClients;
 import io.dure.rpc.ClientStatus;
 import io.dure.rpc.ClientStatus.Count;
 import io.dure.rpc.ClientStatus.Failure;
-import io.dure.rpc.ClientStatus.Key;
 import io.dure.rpc.ClientStatus.Use;
 import io.dure.text.Bytes;
 import io.dure.text.Units;
@@ -129,11 +128,11 @@ public final class ClientView {
   }
 
   /** Returns the user, client ID, software and address, followed by the values. */
-  public static List<Cell> row(Key key, Object... values) {
+  public static List<Cell> row(ClientStatus.Key key, Object... values) {
     return cells(Stream.concat(names(key), Stream.of(values)));
   }
 
-  private static Stream<String> names(Key key) {
+  private static Stream<String> names(ClientStatus.Key key) {
     return Stream.of(
             key.user(), key.isOther() ? "(other)" : key.clientId(), key.software(), key.host())
         .map(ClientView::orDash);

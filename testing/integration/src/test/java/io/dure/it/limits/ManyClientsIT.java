@@ -33,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ManyClientsIT {
   private static final int IDS = 100_000;
   private static final int PIPELINED = 100;
-  private static final String MEMORY = "dure_memory_%s_bytes{share=\"clients\"} ";
 
   @Test
   void tableStaysWithinItsBudgetAndLosesNoRequest(@TempDir Path directory) throws Exception {
@@ -90,7 +89,7 @@ class ManyClientsIT {
   }
 
   private static long metric(BrokerFork broker, String name) throws IOException {
-    String prefix = MEMORY.formatted(name);
+    String prefix = "dure_memory_%s_bytes{share=\"clients\"} ".formatted(name);
     String line =
         broker.metrics().lines().filter(it -> it.startsWith(prefix)).findAny().orElseThrow();
     return (long) Double.parseDouble(line.substring(prefix.length()));
