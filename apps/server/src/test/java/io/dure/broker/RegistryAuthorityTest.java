@@ -33,7 +33,7 @@ class RegistryAuthorityTest {
     var register =
         new RegistryRequest.RegisterSchema("s", new RegistrySchema("AVRO", "\"int\"", List.of()));
     var delete = new RegistryRequest.DeleteSchemas("s", Optional.of(-1), false);
-    RegistryExamples.of(register).request().apply(fixture);
+    var _ = RegistryExamples.of(register).request().apply(fixture);
     fixture.audited.clear();
 
     List.of(register, register, delete, delete).forEach(it -> fixture.call(it, Access.ALL));

@@ -1,8 +1,8 @@
 package io.dure.registry.core;
 
 import io.dure.codec.MalformedData;
-import io.dure.registry.core.RegistryRecord.Key;
 import io.dure.registry.core.RegistryRecord.Level;
+import io.dure.registry.core.RegistryRecord.RecordKey;
 import io.dure.registry.core.RegistryRecord.Version;
 import io.dure.rpc.RegistryRequest;
 import io.dure.rpc.RegistryResponse.Failure;
@@ -62,7 +62,7 @@ final class Candidate {
       Optional<Version> found =
           each.version() == RegistryRequest.LATEST
               ? queries.state().latest(each.subject(), false)
-              : queries.state().version(Key.of(each.subject(), each.version()));
+              : queries.state().version(RecordKey.of(each.subject(), each.version()));
       Version target =
           found.filter(it -> withDeleted || !it.deleted()).orElseThrow(() -> Parser.missing(each));
       var reference = new Reference(each.name(), each.subject(), target.number());

@@ -4,10 +4,10 @@ import static io.dure.registry.core.RegistryRecord.GLOBAL;
 
 import io.dure.registry.core.RegistryRecord.Config;
 import io.dure.registry.core.RegistryRecord.DeletedUpTo;
-import io.dure.registry.core.RegistryRecord.Key;
+import io.dure.registry.core.RegistryRecord.KeyType;
 import io.dure.registry.core.RegistryRecord.Level;
 import io.dure.registry.core.RegistryRecord.Mode;
-import io.dure.registry.core.RegistryRecord.Type;
+import io.dure.registry.core.RegistryRecord.RecordKey;
 import io.dure.registry.core.RegistryRecord.Version;
 import io.dure.rpc.RegistryRequest;
 import io.dure.rpc.RegistryRequest.AlterRegistryConfig;
@@ -61,15 +61,15 @@ record Changes(RegistryState state, Queries queries) {
     if (request.permanent()) {
       deleted.forEach(it -> records.addAll(state.tombstones(it.key())));
       if (deleted.size() == all.size()) {
-        records.addAll(state.tombstones(new Key(Type.DELETE_SUBJECT, subject)));
+        records.addAll(state.tombstones(new RecordKey(KeyType.DELETE_SUBJECT, subject)));
       }
-      for (Type type : isWhole ? List.of(Type.CONFIG, Type.MODE) : List.<Type>of()) {
-        records.addAll(state.tombstones(new Key(type, subject)));
+      for (KeyType type : isWhole ? List.of(KeyType.CONFIG, KeyType.MODE) : List.<KeyType>of()) {
+        records.addAll(state.tombstones(new RecordKey(type, subject)));
       }
     } else if (isWhole) {
       // It covers the deleted versions too, because compaction removes the previous such record.
       var upTo = new DeletedUpTo(all.getFirst().number());
-      records.add(RegistryRecord.of(new Key(Type.DELETE_SUBJECT, subject), upTo));
+      records.add(RegistryRecord.of(new RecordKey(KeyType.DELETE_SUBJECT, subject), upTo));
     } else {
       records.add(RegistryRecord.of(live.getFirst().softDeleted()));
     }
@@ -109,7 +109,7 @@ record Changes(RegistryState state, Queries queries) {
   Plan alterConfig(AlterRegistryConfig request) throws Rejection {
     String subject = request.subject().orElse(GLOBAL);
     requireWritable(state, subject);
-    var key = new Key(Type.CONFIG, subject);
+    var key = new RecordKey(KeyType.CONFIG, subject);
     Optional<Config> before = state.ownConfig(subject);
     if (!Requests.adds(request)) {
       requireSetting(subject, before);
@@ -128,7 +128,7 @@ record Changes(RegistryState state, Queries queries) {
 
   Plan alterMode(AlterRegistryMode request) throws Rejection {
     String subject = request.subject().orElse(GLOBAL);
-    var key = new Key(Type.MODE, subject);
+    var key = new RecordKey(KeyType.MODE, subject);
     Optional<Mode> before = state.ownMode(subject);
     if (request.mode().isEmpty()) {
       requireSetting(subject, before);

@@ -3,7 +3,6 @@ package io.dure.registry.core;
 import io.dure.rpc.RegistryQuery;
 import io.dure.rpc.RegistryRequest;
 import io.dure.rpc.RegistryResponse;
-import io.dure.rpc.RegistryResponse.Entry;
 import io.dure.rpc.RegistryResponse.Page;
 import io.dure.schema.rules.SchemaText;
 import io.dure.schema.rules.SchemaType;
@@ -26,7 +25,7 @@ record Descriptors(RegistryResponse response, Map<Integer, SchemaText> texts) {
   static Optional<Descriptors> of(
       RegistryState state, RegistryRequest<?> request, RegistryResponse response) throws Rejection {
     Map<Integer, SchemaText> texts = new HashMap<>();
-    List<Entry> entries = areWanted(request) ? entriesOf(response) : List.of();
+    List<RegistryResponse.Entry> entries = areWanted(request) ? entriesOf(response) : List.of();
     for (int i = 0; i < entries.size(); i++) {
       if (entries.get(i).schema().type().equals(SchemaType.PROTOBUF.name())) {
         texts.put(i, Parser.textOf(state, entries.get(i).schema()));
@@ -47,9 +46,9 @@ record Descriptors(RegistryResponse response, Map<Integer, SchemaText> texts) {
         };
   }
 
-  private static List<Entry> entriesOf(RegistryResponse response) {
+  private static List<RegistryResponse.Entry> entriesOf(RegistryResponse response) {
     return switch (response) {
-      case Entry entry -> List.of(entry);
+      case RegistryResponse.Entry entry -> List.of(entry);
       case Page page -> page.entries();
       default -> List.of();
     };
@@ -62,10 +61,10 @@ record Descriptors(RegistryResponse response, Map<Integer, SchemaText> texts) {
   }
 
   Plan serialize(Parser parser) {
-    List<Entry> entries = new ArrayList<>(entriesOf(response));
+    List<RegistryResponse.Entry> entries = new ArrayList<>(entriesOf(response));
     try {
       for (Map.Entry<Integer, SchemaText> text : texts.entrySet()) {
-        Entry entry = entries.get(text.getKey());
+        RegistryResponse.Entry entry = entries.get(text.getKey());
         entries.set(
             text.getKey(), entry.with(entry.schema().withText(parser.serialized(text.getValue()))));
       }

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dure.memory.MemoryBudget;
 import io.dure.memory.Reservation;
-import io.dure.registry.core.RegistryRecord.Key;
+import io.dure.registry.core.RegistryRecord.RecordKey;
 import io.dure.rpc.RegistryResponse.Failure;
 import io.dure.rpc.RegistrySchema;
 import io.dure.rpc.RegistrySchema.Reference;
@@ -59,7 +59,7 @@ final class Parser {
         if (!byName.containsKey(each.name())) {
           found.add(
               state
-                  .version(Key.of(each.subject(), each.version()))
+                  .version(RecordKey.of(each.subject(), each.version()))
                   .orElseThrow(() -> missing(each))
                   .schema()
                   .content);

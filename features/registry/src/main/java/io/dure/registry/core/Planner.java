@@ -2,7 +2,7 @@ package io.dure.registry.core;
 
 import io.dure.memory.MemoryBudget;
 import io.dure.registry.core.RegistryRecord.Counter;
-import io.dure.registry.core.RegistryRecord.Key;
+import io.dure.registry.core.RegistryRecord.RecordKey;
 import io.dure.rpc.RegistryQuery;
 import io.dure.rpc.RegistryRequest;
 import io.dure.rpc.RegistryRequest.ReadRegistry;
@@ -84,7 +84,7 @@ public final class Planner {
     List<RegistryRecord> records = new ArrayList<>(state.missingTombstones());
     records.addAll(plan.records());
     if (!isOwnLog() || records.stream().anyMatch(it -> it.value().isEmpty())) {
-      records.addFirst(RegistryRecord.of(Key.COUNTER, new Counter(highestId(), topicId)));
+      records.addFirst(RegistryRecord.of(RecordKey.COUNTER, new Counter(highestId(), topicId)));
     }
     return new Plan(plan.response(), records, plan.warnings());
   }

@@ -2,14 +2,13 @@ package io.dure.registry.core;
 
 import static io.dure.registry.core.RegistryRecord.GLOBAL;
 
-import io.dure.registry.core.RegistryRecord.Key;
+import io.dure.registry.core.RegistryRecord.RecordKey;
 import io.dure.registry.core.RegistryRecord.Version;
 import io.dure.rpc.RegistryQuery;
 import io.dure.rpc.RegistryQuery.Detail;
 import io.dure.rpc.RegistryQuery.ListSchemas;
 import io.dure.rpc.RegistryRequest;
 import io.dure.rpc.RegistryResponse;
-import io.dure.rpc.RegistryResponse.Entry;
 import io.dure.rpc.RegistryResponse.Failure;
 import io.dure.rpc.RegistryResponse.Numbers;
 import io.dure.rpc.RegistryResponse.Page;
@@ -113,7 +112,7 @@ record Queries(RegistryState state, Predicate<String> mayDescribe) {
     return number == RegistryRequest.LATEST
         ? latest
         : state
-            .version(Key.of(subject, number))
+            .version(RecordKey.of(subject, number))
             .filter(it -> withDeleted || !it.deleted())
             .orElseThrow(() -> Rejection.noVersion(number));
   }
@@ -129,7 +128,7 @@ record Queries(RegistryState state, Predicate<String> mayDescribe) {
   boolean mayRead(String subject, int number) {
     return mayDescribe.test(subject)
         || state
-            .version(Key.of(subject, number))
+            .version(RecordKey.of(subject, number))
             .filter(it -> mayRead(it, new HashSet<>()))
             .isPresent();
   }
@@ -139,7 +138,7 @@ record Queries(RegistryState state, Predicate<String> mayDescribe) {
    *
    * @param seen the versions that an earlier call has found unreadable
    */
-  private boolean mayRead(Version version, Set<Key> seen) {
+  private boolean mayRead(Version version, Set<RecordKey> seen) {
     var pending = new ArrayDeque<>(List.of(version));
     while (!pending.isEmpty()) {
       Version next = pending.poll();
@@ -174,7 +173,7 @@ record Queries(RegistryState state, Predicate<String> mayDescribe) {
   }
 
   private Version firstReadable(Stream<Version> versions, String what) throws Rejection {
-    Set<Key> seen = new HashSet<>();
+    Set<RecordKey> seen = new HashSet<>();
     return versions
         .filter(it -> mayRead(it, seen))
         .findFirst()
@@ -184,9 +183,12 @@ record Queries(RegistryState state, Predicate<String> mayDescribe) {
   private Page page(ListSchemas query) {
     String given = query.subjectPrefix();
     String prefix = given.startsWith(ALL_CONTEXTS) ? given.substring(ALL_CONTEXTS.length()) : given;
-    Key position =
-        query.after().map(it -> Key.of(it.subject(), it.version())).orElse(Key.of(prefix, 0));
-    List<Entry> entries = new ArrayList<>();
+    RecordKey position =
+        query
+            .after()
+            .map(it -> RecordKey.of(it.subject(), it.version()))
+            .orElse(RecordKey.of(prefix, 0));
+    List<RegistryResponse.Entry> entries = new ArrayList<>();
     long bytes = 0;
     int steps = query.detail() == Detail.SERIALIZED ? SERIALIZED_PAGE_STEPS : PAGE_STEPS;
     for (; steps > 0 && bytes < PAGE_BYTES; steps--) {
@@ -197,7 +199,9 @@ record Queries(RegistryState state, Predicate<String> mayDescribe) {
       String subject = next.get().subject();
       boolean isVisible = mayDescribe.test(subject);
       position =
-          query.latestOnly() || !isVisible ? Key.of(subject, Integer.MAX_VALUE) : next.get().key();
+          query.latestOnly() || !isVisible
+              ? RecordKey.of(subject, Integer.MAX_VALUE)
+              : next.get().key();
       Optional<Version> listed =
           query.latestOnly()
               ? state.latest(subject, query.deleted())
@@ -205,7 +209,7 @@ record Queries(RegistryState state, Predicate<String> mayDescribe) {
       if (!isVisible) {
         steps++; // a page must not end here, because its position would reveal the subject
       } else if (listed.isPresent()) {
-        Entry entry = listed.get().entry();
+        RegistryResponse.Entry entry = listed.get().entry();
         if (query.detail() == Detail.NONE) {
           entry = entry.with(new RegistrySchema(entry.schema().type(), "", List.of()));
         }

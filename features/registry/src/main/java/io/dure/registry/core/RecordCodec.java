@@ -5,10 +5,10 @@ import io.dure.registry.core.RegistryRecord.Cleared;
 import io.dure.registry.core.RegistryRecord.Config;
 import io.dure.registry.core.RegistryRecord.Counter;
 import io.dure.registry.core.RegistryRecord.DeletedUpTo;
-import io.dure.registry.core.RegistryRecord.Key;
+import io.dure.registry.core.RegistryRecord.KeyType;
 import io.dure.registry.core.RegistryRecord.Level;
 import io.dure.registry.core.RegistryRecord.Mode;
-import io.dure.registry.core.RegistryRecord.Type;
+import io.dure.registry.core.RegistryRecord.RecordKey;
 import io.dure.registry.core.RegistryRecord.Value;
 import io.dure.registry.core.RegistryRecord.Version;
 import io.dure.rpc.RegistrySchema;
@@ -40,18 +40,18 @@ final class RecordCodec {
 
   private RecordCodec() {}
 
-  static String spelling(Key key) {
+  static String spelling(RecordKey key) {
     Map<String, @Nullable Object> json = new LinkedHashMap<>();
     json.put("keytype", key.type().name());
     json.put("subject", key.subject().isEmpty() ? null : key.subject());
-    if (key.type() == Type.SCHEMA) {
+    if (key.type() == KeyType.SCHEMA) {
       json.put("version", key.version());
     }
-    json.put("magic", key.type() == Type.SCHEMA ? 1 : 0);
+    json.put("magic", key.type() == KeyType.SCHEMA ? 1 : 0);
     return JsonTree.write(json);
   }
 
-  static String encode(Key key, Value value) {
+  static String encode(RecordKey key, Value value) {
     Map<String, Object> json = new LinkedHashMap<>();
     if (!key.subject().isEmpty()) {
       json.put("subject", key.subject());
@@ -113,24 +113,24 @@ final class RecordCodec {
   static Optional<RegistryRecord> decode(
       String spelling, Optional<String> value, Consumer<String> ignored) {
     Map<?, ?> json = JsonTree.object(spelling);
-    Type type = constant(Type.class, required(json, "keytype", String.class), "key type");
+    KeyType type = constant(KeyType.class, required(json, "keytype", String.class), "key type");
     String subject = optional(json, "subject", String.class).orElse(RegistryRecord.GLOBAL);
-    if (type == Type.NOOP && !subject.equals(Key.COUNTER.subject())) {
+    if (type == KeyType.NOOP && !subject.equals(RecordKey.COUNTER.subject())) {
       return Optional.empty();
     }
     if (subject.startsWith(Requests.CONTEXT_PREFIX)) {
       throw new MalformedData("it belongs to a context");
     }
-    if (subject.isEmpty() && (type == Type.SCHEMA || type == Type.DELETE_SUBJECT)) {
+    if (subject.isEmpty() && (type == KeyType.SCHEMA || type == KeyType.DELETE_SUBJECT)) {
       throw new MalformedData("it has no subject");
     }
-    var key = new Key(type, subject, type == Type.SCHEMA ? positive(json, "version") : 0);
+    var key = new RecordKey(type, subject, type == KeyType.SCHEMA ? positive(json, "version") : 0);
     return Optional.of(
         new RegistryRecord(
             key, spelling, value.map(it -> value(key, JsonTree.object(it), ignored))));
   }
 
-  private static Value value(Key key, Map<?, ?> json, Consumer<String> ignored) {
+  private static Value value(RecordKey key, Map<?, ?> json, Consumer<String> ignored) {
     return switch (key.type()) {
       case SCHEMA ->
           new Version(key, schema(json), optional(json, "deleted", Boolean.class).orElse(false));

@@ -2,9 +2,9 @@ package io.dure.registry.core;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dure.registry.core.RegistryRecord.Key;
 import io.dure.registry.core.RegistryRecord.Level;
 import io.dure.registry.core.RegistryRecord.Mode;
+import io.dure.registry.core.RegistryRecord.RecordKey;
 import io.dure.registry.core.RegistryRecord.Version;
 import io.dure.rpc.RegistryQuery.FindSchema;
 import io.dure.rpc.RegistryQuery.TestSchema;
@@ -56,7 +56,8 @@ record Registrations(RegistryState state, Queries queries, Parser parser, long h
       versions = state.latest(subject, false).stream().toList();
     } else {
       int number = query.version().get();
-      Optional<Version> live = state.version(Key.of(subject, number)).filter(it -> !it.deleted());
+      Optional<Version> live =
+          state.version(RecordKey.of(subject, number)).filter(it -> !it.deleted());
       versions = List.of(live.orElseThrow(() -> Rejection.noVersion(number)));
     }
     return new Verdict(candidate.problems(candidate.parse(false), versions, level, _ -> {}));
@@ -133,7 +134,7 @@ record Registrations(RegistryState state, Queries queries, Parser parser, long h
       throw new Rejection(Failure.NOT_PERMITTED, "The registry has used its highest ID.");
     }
     StoredSchema schema = known.orElseGet(() -> store((int) highestId + 1, content));
-    return added(new Version(Key.of(subject, next), schema, false), warnings);
+    return added(new Version(RecordKey.of(subject, next), schema, false), warnings);
   }
 
   private Plan importAs(String subject, Candidate candidate, int id, Optional<Integer> number)
@@ -148,7 +149,7 @@ record Registrations(RegistryState state, Queries queries, Parser parser, long h
     }
     Optional<Version> existing =
         number.isPresent()
-            ? state.version(Key.of(subject, number.get()))
+            ? state.version(RecordKey.of(subject, number.get()))
             : state.newestFirst(subject, false).stream()
                 .filter(it -> it.schema().id == id)
                 .findFirst();
@@ -165,7 +166,7 @@ record Registrations(RegistryState state, Queries queries, Parser parser, long h
         known.isPresent()
             ? known.get()
             : store(id, candidate.content.withText(candidate.parse(true).storedText()));
-    var key = Key.of(subject, number.isPresent() ? number.get() : nextVersion(subject));
+    var key = RecordKey.of(subject, number.isPresent() ? number.get() : nextVersion(subject));
     return added(new Version(key, schema, false), List.of());
   }
 

@@ -6,13 +6,12 @@ import io.dure.coordinator.Decision;
 import io.dure.memory.Budget;
 import io.dure.memory.MemoryBudget;
 import io.dure.memory.MemoryBudget.Growth;
-import io.dure.registry.core.RegistryRecord.Key;
+import io.dure.registry.core.RegistryRecord.RecordKey;
 import io.dure.registry.core.RegistryRecord.Version;
 import io.dure.rpc.RegistryQuery;
 import io.dure.rpc.RegistryRequest;
 import io.dure.rpc.RegistryRequest.ReadRegistry;
 import io.dure.rpc.RegistryResponse;
-import io.dure.rpc.RegistryResponse.Entry;
 import io.dure.rpc.RegistryResponse.Failure;
 import io.dure.rpc.RegistryStatus;
 import java.util.ArrayList;
@@ -246,7 +245,7 @@ public final class Registry {
   /** A global setting needs no room, so that a full registry can be made writable and emptied. */
   private long growthOf(Plan plan) {
     RegistryRecord last = plan.records().getLast();
-    Key key = last.key();
+    RecordKey key = last.key();
     if (last.value().orElse(null) instanceof Version version) {
       return RegistryState.heapBytes(key) + StoredSchema.heapBytes(version.schema().content);
     }
@@ -277,7 +276,7 @@ public final class Registry {
   /** The content of an ID never changes, so even a former leader may return it. */
   private void reply(long ticket, Call call, RegistryResponse response) {
     boolean isKnownId =
-        response instanceof Entry
+        response instanceof RegistryResponse.Entry
             && call.request() instanceof ReadRegistry(RegistryQuery query)
             && (query instanceof RegistryQuery.GetById || query instanceof RegistryQuery.GetByGuid);
     replies.add(new Decision.Reply<>(ticket, new Reply(Optional.of(response), !isKnownId)));

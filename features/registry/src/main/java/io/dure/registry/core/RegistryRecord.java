@@ -11,11 +11,11 @@ import java.util.Optional;
  *     compaction compares only bytes
  * @param value empty for a tombstone
  */
-record RegistryRecord(Key key, String spelling, Optional<Value> value) {
+record RegistryRecord(RecordKey key, String spelling, Optional<Value> value) {
   /** The subject of the records that apply to the whole registry. */
   static final String GLOBAL = "";
 
-  static RegistryRecord of(Key key, Value value) {
+  static RegistryRecord of(RecordKey key, Value value) {
     return new RegistryRecord(key, RecordCodec.spelling(key), Optional.of(value));
   }
 
@@ -23,7 +23,7 @@ record RegistryRecord(Key key, String spelling, Optional<Value> value) {
     return of(version.key(), version);
   }
 
-  enum Type {
+  enum KeyType {
     SCHEMA,
     CONFIG,
     MODE,
@@ -33,22 +33,22 @@ record RegistryRecord(Key key, String spelling, Optional<Value> value) {
   }
 
   /**
-   * @param version 0 unless the type is {@link Type#SCHEMA}
+   * @param version 0 unless the type is {@link KeyType#SCHEMA}
    */
-  record Key(Type type, String subject, int version) implements Comparable<Key> {
+  record RecordKey(KeyType type, String subject, int version) implements Comparable<RecordKey> {
     /** The key of the {@link Counter}. Confluent's registry ignores all NOOP records. */
-    static final Key COUNTER = new Key(Type.NOOP, "__dure", 0);
+    static final RecordKey COUNTER = new RecordKey(KeyType.NOOP, "__dure", 0);
 
-    Key(Type type, String subject) {
+    RecordKey(KeyType type, String subject) {
       this(type, subject, 0);
     }
 
-    static Key of(String subject, int version) {
-      return new Key(Type.SCHEMA, subject, version);
+    static RecordKey of(String subject, int version) {
+      return new RecordKey(KeyType.SCHEMA, subject, version);
     }
 
     @Override
-    public int compareTo(Key other) {
+    public int compareTo(RecordKey other) {
       int order =
           type == other.type ? subject.compareTo(other.subject) : type.compareTo(other.type);
       return order != 0 ? order : Integer.compare(version, other.version);
@@ -57,7 +57,7 @@ record RegistryRecord(Key key, String spelling, Optional<Value> value) {
 
   sealed interface Value {}
 
-  record Version(Key key, StoredSchema schema, boolean deleted) implements Value {
+  record Version(RecordKey key, StoredSchema schema, boolean deleted) implements Value {
     String subject() {
       return key.subject();
     }

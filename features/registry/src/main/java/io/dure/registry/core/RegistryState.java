@@ -7,9 +7,9 @@ import io.dure.registry.core.RegistryRecord.Cleared;
 import io.dure.registry.core.RegistryRecord.Config;
 import io.dure.registry.core.RegistryRecord.Counter;
 import io.dure.registry.core.RegistryRecord.DeletedUpTo;
-import io.dure.registry.core.RegistryRecord.Key;
+import io.dure.registry.core.RegistryRecord.KeyType;
 import io.dure.registry.core.RegistryRecord.Mode;
-import io.dure.registry.core.RegistryRecord.Type;
+import io.dure.registry.core.RegistryRecord.RecordKey;
 import io.dure.registry.core.RegistryRecord.Value;
 import io.dure.registry.core.RegistryRecord.Version;
 import java.util.ArrayList;
@@ -35,17 +35,17 @@ final class RegistryState {
   private static final int INDEX_BYTES = 64;
 
   private final MemoryBudget memory;
-  private final NavigableMap<Key, Version> versions = new TreeMap<>();
-  private final NavigableMap<Key, Value> settings = new TreeMap<>();
+  private final NavigableMap<RecordKey, Version> versions = new TreeMap<>();
+  private final NavigableMap<RecordKey, Value> settings = new TreeMap<>();
   private final Index<Integer> byId = new Index<>();
   private final Index<UUID> byDigest = new Index<>();
-  private final Index<Key> byReference = new Index<>();
+  private final Index<RecordKey> byReference = new Index<>();
 
   /** The other spellings under which the log has values. Each needs its own tombstone. */
-  private final NavigableSet<Link<Key, String>> spellings = new TreeSet<>();
+  private final NavigableSet<Link<RecordKey, String>> spellings = new TreeSet<>();
 
   /** The keys that are deleted, but would reappear if compaction removed what deleted them. */
-  private final NavigableSet<Key> orphans = new TreeSet<>();
+  private final NavigableSet<RecordKey> orphans = new TreeSet<>();
 
   private int subjects;
   private long highestId;
@@ -62,9 +62,9 @@ final class RegistryState {
 
   /** The versions that have a property, in their usual order. */
   private final class Index<P extends Comparable<P>> {
-    private final NavigableSet<Link<P, Key>> links = new TreeSet<>();
+    private final NavigableSet<Link<P, RecordKey>> links = new TreeSet<>();
 
-    void set(P property, Key key, boolean isPresent) {
+    void set(P property, RecordKey key, boolean isPresent) {
       var link = new Link<>(property, key);
       if (isPresent ? links.add(link) : links.remove(link)) {
         memory.add(isPresent ? INDEX_BYTES : -INDEX_BYTES);
@@ -76,7 +76,7 @@ final class RegistryState {
     }
 
     Stream<Version> find(P property, String firstSubject) {
-      return targets(links, property, Key.of(firstSubject, 0))
+      return targets(links, property, RecordKey.of(firstSubject, 0))
           .map(it -> Objects.requireNonNull(versions.get(it)));
     }
   }
@@ -96,7 +96,7 @@ final class RegistryState {
   }
 
   void apply(RegistryRecord record) {
-    Key key = record.key();
+    RecordKey key = record.key();
     trackSpelling(record);
     switch (record.value().orElse(null)) {
       case null -> remove(key);
@@ -135,7 +135,7 @@ final class RegistryState {
         record.key(), !hasValue && (!isUsual || spellingsOf(record.key()).findAny().isPresent()));
   }
 
-  private void setOrphan(Key key, boolean isOrphan) {
+  private void setOrphan(RecordKey key, boolean isOrphan) {
     if (isOrphan ? orphans.add(key) : orphans.remove(key)) {
       memory.add(isOrphan ? heapBytes(key) : -heapBytes(key));
     }
@@ -158,7 +158,7 @@ final class RegistryState {
     highestId = Math.max(highestId, schema.id);
   }
 
-  private void remove(Key key) {
+  private void remove(RecordKey key) {
     Version version = versions.remove(key);
     if (version != null || settings.remove(key) != null) {
       memory.release(heapBytes(key));
@@ -181,22 +181,22 @@ final class RegistryState {
     schema
         .content
         .references()
-        .forEach(
-            it -> byReference.set(Key.of(it.subject(), it.version()), version.key(), isPresent));
+        .forEach(it ->
+            byReference.set(RecordKey.of(it.subject(), it.version()), version.key(), isPresent));
   }
 
-  static long heapBytes(Key key) {
+  static long heapBytes(RecordKey key) {
     return ENTRY_BYTES + StoredSchema.heapBytes(key.subject());
   }
 
   /** Returns the tombstones that delete a key. The usual spelling is the last. */
-  List<RegistryRecord> tombstones(Key key) {
+  List<RegistryRecord> tombstones(RecordKey key) {
     return Stream.concat(spellingsOf(key), Stream.of(RecordCodec.spelling(key)))
         .map(it -> new RegistryRecord(key, it, Optional.empty()))
         .toList();
   }
 
-  private Stream<String> spellingsOf(Key key) {
+  private Stream<String> spellingsOf(RecordKey key) {
     return targets(spellings, key, "");
   }
 
@@ -207,14 +207,14 @@ final class RegistryState {
     return records;
   }
 
-  Optional<Version> version(Key key) {
+  Optional<Version> version(RecordKey key) {
     return Optional.ofNullable(versions.get(key));
   }
 
   /** Returns a view of the versions of a subject, oldest first, including soft-deleted ones. */
   SequencedCollection<Version> versionsOf(String subject) {
     return versions
-        .subMap(Key.of(subject, 0), true, Key.of(subject, Integer.MAX_VALUE), true)
+        .subMap(RecordKey.of(subject, 0), true, RecordKey.of(subject, Integer.MAX_VALUE), true)
         .sequencedValues();
   }
 
@@ -239,7 +239,7 @@ final class RegistryState {
     return scope.equals(GLOBAL) ? versions.sequencedValues() : versionsOf(scope);
   }
 
-  Optional<Version> after(Key key) {
+  Optional<Version> after(RecordKey key) {
     return Optional.ofNullable(versions.higherEntry(key)).map(it -> it.getValue());
   }
 
@@ -260,12 +260,12 @@ final class RegistryState {
     return byReference.find(version.key());
   }
 
-  boolean hasSetting(Key key) {
+  boolean hasSetting(RecordKey key) {
     return settings.containsKey(key);
   }
 
   Optional<Config> ownConfig(String subject) {
-    return Optional.ofNullable((Config) settings.get(new Key(Type.CONFIG, subject)));
+    return Optional.ofNullable((Config) settings.get(new RecordKey(KeyType.CONFIG, subject)));
   }
 
   Config config(String subject) {
@@ -274,7 +274,7 @@ final class RegistryState {
   }
 
   Optional<Mode> ownMode(String subject) {
-    return Optional.ofNullable((Mode) settings.get(new Key(Type.MODE, subject)));
+    return Optional.ofNullable((Mode) settings.get(new RecordKey(KeyType.MODE, subject)));
   }
 
   Mode mode(String subject) {

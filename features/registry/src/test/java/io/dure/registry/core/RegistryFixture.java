@@ -9,7 +9,6 @@ import io.dure.registry.core.Registry.Text;
 import io.dure.rpc.RegistryQuery;
 import io.dure.rpc.RegistryRequest;
 import io.dure.rpc.RegistryResponse;
-import io.dure.rpc.RegistryResponse.Entry;
 import io.dure.rpc.RegistrySchema;
 import io.dure.rpc.RegistrySchema.Reference;
 import java.util.ArrayDeque;
@@ -128,7 +127,7 @@ final class RegistryFixture {
     return call(new RegistryRequest.RegisterSchema(subject, schema));
   }
 
-  Entry register(String subject, RegistrySchema schema) {
+  RegistryResponse.Entry register(String subject, RegistrySchema schema) {
     RegistryResponse response = tryRegister(subject, schema);
     assertThat(response).isInstanceOf(RegistryResponse.Registered.class);
     return ((RegistryResponse.Registered) response).entry();
@@ -161,11 +160,11 @@ final class RegistryFixture {
     return Optional.of(subject).filter(it -> !it.isEmpty());
   }
 
-  List<Entry> list(String prefix, boolean latestOnly, boolean deleted) {
+  List<RegistryResponse.Entry> list(String prefix, boolean latestOnly, boolean deleted) {
     var query =
         new RegistryQuery.ListSchemas(
             prefix, latestOnly, deleted, RegistryQuery.Detail.TEXT, Optional.empty());
-    List<Entry> entries = new ArrayList<>();
+    List<RegistryResponse.Entry> entries = new ArrayList<>();
     while (true) {
       var page = (RegistryResponse.Page) read(query);
       entries.addAll(page.entries());

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.rpc.RegistryQuery;
 import io.dure.rpc.RegistryResponse;
-import io.dure.rpc.RegistryResponse.Entry;
 import io.dure.rpc.RegistryResponse.Failure;
 import java.util.List;
 import java.util.Optional;
@@ -123,7 +122,8 @@ class RegistryLogTest {
 
     assertThat(f.registry.status().skippedRecords()).isEqualTo(6);
     assertThat(f.registry.status().firstSkipped()).contains("offset 1: it is not a JSON object");
-    assertThat(((Entry) f.byId(21)).guid()).isEqualTo("00000000-0000-0000-0000-000000000001");
+    assertThat(((RegistryResponse.Entry) f.byId(21)).guid())
+        .isEqualTo("00000000-0000-0000-0000-000000000001");
     assertThat(code(f.tryRegister("s", avro()))).isEqualTo(42205);
   }
 
@@ -131,7 +131,7 @@ class RegistryLogTest {
   void storedSchemaThatCannotBeParsedIsServedAndNamedInARejection() {
     f.load(KEY, VALUE.replace("string", "unknown"));
 
-    assertThat(f.byId(21)).isInstanceOf(Entry.class);
+    assertThat(f.byId(21)).isInstanceOf(RegistryResponse.Entry.class);
     assertThat(((Failure) f.tryRegister("s", avro())).message())
         .contains("Version 1 cannot be compared");
     f.setLevel("s", "NONE");
@@ -148,7 +148,7 @@ class RegistryLogTest {
         case 2, 3 -> f.delete(subject, random.nextInt(5) - 1, random.nextBoolean());
         case 4 -> f.setLevel(subject, "FULL");
         default -> {
-          List<Entry> before = f.list("", false, true);
+          List<RegistryResponse.Entry> before = f.list("", false, true);
           var status = f.registry.status();
           long bytes = f.memory.usedBytes();
           f.compactAndReload();

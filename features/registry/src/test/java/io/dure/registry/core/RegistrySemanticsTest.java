@@ -10,7 +10,6 @@ import io.dure.rpc.RegistryQuery;
 import io.dure.rpc.RegistryRequest;
 import io.dure.rpc.RegistryRequest.RegisterSchema;
 import io.dure.rpc.RegistryResponse;
-import io.dure.rpc.RegistryResponse.Entry;
 import io.dure.rpc.RegistryResponse.Failure;
 import io.dure.rpc.RegistryResponse.Numbers;
 import io.dure.rpc.RegistryResponse.Registered;
@@ -49,7 +48,7 @@ class RegistrySemanticsTest {
 
   @Test
   void equalVersionIsReturnedHoweverOldAndHoweverSpelled() {
-    Entry first = f.register("s", avro("a"));
+    RegistryResponse.Entry first = f.register("s", avro("a"));
     f.register("s", avro("b=x"));
     int records = f.log.size();
     var spaced =
@@ -127,9 +126,9 @@ class RegistrySemanticsTest {
     assertThat(code(f.delete("s", 3, false))).isEqualTo(40402);
     assertThat(f.delete("s", -1, false)).isEqualTo(new Numbers(List.of(2)));
     assertThat(code(f.delete("s", 2, false))).isEqualTo(40406);
-    assertThat(f.byId(2)).isInstanceOf(Entry.class);
+    assertThat(f.byId(2)).isInstanceOf(RegistryResponse.Entry.class);
     assertThat(f.register("s", avro("a", "b=x")))
-        .extracting(Entry::id, Entry::version)
+        .extracting(RegistryResponse.Entry::id, RegistryResponse.Entry::version)
         .containsExactly(2, 3);
     assertThat(f.delete("s", 0, false)).isEqualTo(new Numbers(List.of(1, 3)));
     assertThat(code(f.delete("s", 0, false))).isEqualTo(40404);
@@ -138,7 +137,7 @@ class RegistrySemanticsTest {
     assertThat(code(f.byId(2))).isEqualTo(40403);
     assertThat(code(f.read(new RegistryQuery.GetConfig(scope("s"), false)))).isEqualTo(40408);
     assertThat(f.register("s", avro("a")))
-        .extracting(Entry::id, Entry::version)
+        .extracting(RegistryResponse.Entry::id, RegistryResponse.Entry::version)
         .containsExactly(3, 1);
   }
 
@@ -171,16 +170,16 @@ class RegistrySemanticsTest {
     f.register("secret", avro());
     f.mayDescribe = "top"::equals;
 
-    assertThat(f.byId(1)).isInstanceOf(Entry.class);
+    assertThat(f.byId(1)).isInstanceOf(RegistryResponse.Entry.class);
     assertThat(code(f.byId(4))).isEqualTo(40301);
     assertThat(f.read(new RegistryQuery.GetVersion("part", 1, false, false)))
-        .isInstanceOf(Entry.class);
+        .isInstanceOf(RegistryResponse.Entry.class);
     assertThat(List.of(2, -1))
         .allMatch(
             it -> code(f.read(new RegistryQuery.GetVersion("part", it, false, false))) == 40301);
     assertThat(code(f.tryRegister("top", schema("AVRO", "['R']", new Reference("R", "secret", 1)))))
         .isEqualTo(40301);
-    assertThat(f.list("", false, true)).map(Entry::subject).containsExactly("top");
+    assertThat(f.list("", false, true)).map(RegistryResponse.Entry::subject).containsExactly("top");
   }
 
   @Test
@@ -189,7 +188,9 @@ class RegistrySemanticsTest {
     f.mayDescribe = it -> !it.equals("a");
 
     assertThat(List.of("", "a", "c", "missing"))
-        .map(it -> ((Entry) f.read(new RegistryQuery.GetById(1, scope(it), false))).subject())
+        .map(it ->
+            ((RegistryResponse.Entry) f.read(new RegistryQuery.GetById(1, scope(it), false)))
+                .subject())
         .containsExactly("b", "b", "c", "b");
     assertThat(((RegistryResponse.Uses) f.read(new RegistryQuery.ListUses(1, false))).versions())
         .hasSize(2);
@@ -197,8 +198,8 @@ class RegistrySemanticsTest {
 
   @Test
   void metadataIsContentAndIsInherited() {
-    Entry plain = f.register("s", avro());
-    Entry tagged = f.register("s", with(avro(), "{\"b\": 1.50, \"a\": [null]}"));
+    RegistryResponse.Entry plain = f.register("s", avro());
+    RegistryResponse.Entry tagged = f.register("s", with(avro(), "{\"b\": 1.50, \"a\": [null]}"));
 
     assertThat(tagged.id()).isNotEqualTo(plain.id());
     assertThat(f.register("s", with(avro(), "{\"a\":[null],\"b\":1.50}"))).isEqualTo(tagged);
@@ -208,7 +209,7 @@ class RegistrySemanticsTest {
     assertThat(code(f.tryRegister("s", with(avro(), "{\"a\":".repeat(100) + 1 + "}".repeat(100)))))
         .isEqualTo(42201);
     f.register("s", with(avro(), "{\"a\":".repeat(99) + 1 + "}".repeat(99)));
-    List<Entry> before = f.list("", false, true);
+    List<RegistryResponse.Entry> before = f.list("", false, true);
     f.reload("topic");
     assertThat(f.list("", false, true)).isEqualTo(before);
   }
@@ -216,8 +217,9 @@ class RegistrySemanticsTest {
   @Test
   void guidIsTheMd5OfTheTextUnlessAnotherSchemaHasIt() {
     String text = "{'type':'array','items':{'type':'array','items':{'type':'string','title':'t'}}}";
-    Entry first = f.register("avro", schema("AVRO", text));
-    Entry second = f.register("json", new RegistrySchema("JSON", first.schema().text(), List.of()));
+    RegistryResponse.Entry first = f.register("avro", schema("AVRO", text));
+    RegistryResponse.Entry second =
+        f.register("json", new RegistrySchema("JSON", first.schema().text(), List.of()));
     f.reload("topic");
 
     assertThat(second.schema().text()).isEqualTo(first.schema().text());
@@ -244,7 +246,7 @@ class RegistrySemanticsTest {
     assertThat(code(importAs("t", avro("d"), 70, 1))).isEqualTo(42205);
     f.setMode("", "READWRITE", false);
     assertThat(f.register("s", avro()))
-        .extracting(Entry::id, Entry::version)
+        .extracting(RegistryResponse.Entry::id, RegistryResponse.Entry::version)
         .containsExactly(71, 6);
   }
 
@@ -270,10 +272,11 @@ class RegistrySemanticsTest {
 
   @Test
   void protobufIsReadAsTextOrAsADescriptor() {
-    Entry entry =
+    RegistryResponse.Entry entry =
         f.register("s", schema("PROTOBUF", "syntax = 'proto3'; message M { int32 a = 1; }"));
 
-    var serialized = (Entry) f.read(new RegistryQuery.GetById(1, Optional.empty(), true));
+    var serialized =
+        (RegistryResponse.Entry) f.read(new RegistryQuery.GetById(1, Optional.empty(), true));
 
     assertThat(serialized.schema().text()).isBase64();
     assertThat(f.register("s", serialized.schema())).isEqualTo(entry);

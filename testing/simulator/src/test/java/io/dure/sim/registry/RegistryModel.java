@@ -4,7 +4,6 @@ import io.dure.base.StepException;
 import io.dure.rpc.RegistryQuery;
 import io.dure.rpc.RegistryRequest;
 import io.dure.rpc.RegistryResponse;
-import io.dure.rpc.RegistryResponse.Entry;
 import io.dure.rpc.RegistryResponse.Failure;
 import io.dure.rpc.RegistrySchema;
 import io.dure.runtime.loop.Async;
@@ -48,7 +47,7 @@ public final class RegistryModel {
               response instanceof RegistryResponse.Registered,
               "a compatible schema is registered",
               response::toString);
-          Entry entry = ((RegistryResponse.Registered) response).entry();
+          RegistryResponse.Entry entry = ((RegistryResponse.Registered) response).entry();
           observe(entry.id(), schema);
           confirmed.computeIfAbsent(entry.id(), _ -> new HashSet<>()).add(subject);
           var version = new RegistryResponse.SubjectVersion(subject, entry.version());
@@ -68,7 +67,7 @@ public final class RegistryModel {
       var query = new RegistryQuery.GetById(id, Optional.empty(), false);
       return call(client, new RegistryRequest.ReadRegistry(query))
           .map(response -> {
-            if (response instanceof Entry entry) {
+            if (response instanceof RegistryResponse.Entry entry) {
               observe(id, entry.schema());
               return Optional.of(entry.schema());
             }
