@@ -73,7 +73,11 @@ record PasswordOverlap(long expiresMs, ListClients.Response users, long nowMs) {
     String name =
         key.isOther()
             ? "other clients"
-            : "%s (%s) at %s".formatted(key.clientId(), key.software(), key.host());
+            : "%s (%s) at %s"
+                .formatted(
+                    key.clientId().isEmpty() ? "a client without ID" : key.clientId(),
+                    key.software(),
+                    key.host());
     String seen = "last seen " + Units.formatDuration(nowMs - client.lastSeenMs()) + " ago";
     return PrintableText.escape(name) + ", " + (client.connections() > 0 ? "connected" : seen);
   }
