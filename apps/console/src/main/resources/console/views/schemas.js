@@ -22,7 +22,8 @@ addWords({
     sc_latest: '{version} (최신)',
     sc_facts: 'ID {id} · {format} · 호환성 {level}',
     sc_reference: '{name} 참조: {subject}, 버전 {version}',
-    sc_none: '내장 레지스트리에 이 토픽의 스키마가 없습니다. 시리얼라이저가 등록하거나, 다음 명령으로 파일을 추가할 수 있습니다.',
+    sc_none:
+      '내장 레지스트리에 이 토픽의 스키마가 없습니다. 시리얼라이저가 등록하거나, 다음 명령으로 파일을 추가할 수 있습니다.',
     sc_truncated: '처음 몇 개의 서브젝트만 표시합니다.',
   },
 });
@@ -58,7 +59,11 @@ function card({subject, compatibility, versions}, chosen) {
       const {version, id, format, references, schema} = await get('schema', {subject, version: select.value});
       fill(
         shown,
-        h('p', {class: 'soft'}, t('sc_facts', {id: String(id), format: FORMATS[format] ?? format, level: compatibility})),
+        h(
+          'p',
+          {class: 'soft'},
+          t('sc_facts', {id: String(id), format: FORMATS[format] ?? format, level: compatibility}),
+        ),
         references.map(reference => h('p', {class: 'soft'}, t('sc_reference', reference))),
         h('pre', {class: 'value', tabindex: 0}, jsonOf(schema) ? indented(jsonOf(schema)) : schema),
         command('show', withName(subject, '--version', version)),
