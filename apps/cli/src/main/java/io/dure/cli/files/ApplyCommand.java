@@ -52,6 +52,7 @@ public final class ApplyCommand implements Callable<Integer> {
     try (Admin admin = options.cluster.connection().majorityAdmin()) {
       Plan.Mode mode = prune ? Plan.Mode.APPLY_AND_PRUNE : Plan.Mode.APPLY;
       Plan plan = declarations.plan(new ClusterState(options.cluster, admin), mode, clientFiles);
+      plan.validate();
       options.show(plan);
       try {
         requireAllowed(plan);

@@ -55,7 +55,7 @@ final class Declarations {
     plan.problems.requireNone();
     TeamRules.check(plan, teams, topics);
     AccessLosses.add(plan, acls, users);
-    plan.validate();
+
     return plan;
   }
 }

@@ -29,6 +29,10 @@ public final class PlanCommand implements Callable<Integer> {
       Plan plan =
           declarations.plan(
               new ClusterState(options.cluster, admin), Plan.Mode.SHOW, Optional.empty());
+      // The brokers would log a denial for each difference that a scheduled check finds.
+      if (!check) {
+        plan.validate();
+      }
       options.show(plan);
       options.conclude(plan, summary(plan.changes));
       plan.requireValid();
