@@ -70,7 +70,7 @@ class TeamStorageTest {
     cluster.runForMs(100);
     committedBytes +=
         REPLICAS
-            * VALUE.length()
+            * (long) VALUE.length()
             * sent.stream()
                 .filter(it -> it.isDone() && it.get() instanceof AppendOutcome.Committed)
                 .count();

@@ -107,7 +107,7 @@ public record TopicRule(String key, Operator operator, String value) {
 
   /** Returns whether a change takes a topic further from this rule. */
   boolean worsens(TopicShape before, TopicShape after) {
-    return operator == Operator.EQUAL && !(valueOf(after) instanceof Number)
+    return !(valueOf(after) instanceof Number)
         ? !comparable(valueOf(before)).equals(comparable(valueOf(after)))
         : excess(after).compareTo(excess(before)) > 0;
   }
