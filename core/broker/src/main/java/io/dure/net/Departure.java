@@ -15,6 +15,9 @@ import java.nio.channels.SocketChannel;
  * disconnect and refresh their metadata. Until they do, the broker processes the requests that need
  * no response, and discards the others, which can therefore be repeated safely. Confined to the
  * connection's event loop.
+ *
+ * <p>A connection with {@code acks=0} always ends with a reset, so that the client's next write
+ * fails and is retried.
  */
 final class Departure {
   /** How long the broker waits for a pause between requests, and then for the client to close. */

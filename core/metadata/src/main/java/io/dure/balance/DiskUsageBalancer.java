@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
  * is moved alone if its broker has one more replica than the other. Small differences are ignored,
  * because sizes change constantly and a move would cost more than it gains. Exchanges that copy a
  * lot of data for little gain are also skipped.
+ *
+ * <p>A new broker is filled with the smallest replicas that bring its disk usage within 10 % of its
+ * proportion. A swap must reduce the imbalance by an eighth of the bytes that it copies, without
+ * worsening counts or racks.
  */
 final class DiskUsageBalancer {
   /** The maximum number of broker pairs to try. Each pair costs a pass over all their replicas. */

@@ -10,6 +10,9 @@ import io.dure.metadata.DiskLimits.Mark;
  * <p>Every step either reduces the sum of squares of the brokers' total counts, or leaves it
  * unchanged and reduces that of one topic. The algorithm therefore terminates, and its result is
  * stable.
+ *
+ * <p>If balancing one topic would unbalance the totals, a replica of another topic moves in the
+ * opposite direction. A plan without moves takes time linear in the number of replicas.
  */
 final class ReplicaCountBalancer {
   private static final int ANY_GAP = Integer.MIN_VALUE;

@@ -14,6 +14,11 @@ import java.util.stream.Stream;
  * Balances the bytes that the leaders of a group of brokers send. It only exchanges leaders, so
  * that no data is copied and no count becomes less even. Each exchange narrows the gap between two
  * brokers.
+ *
+ * <p>An exchange for traffic involves two leaders, or three if the two brokers share no suitable
+ * partitions. A round changes at most four leaderships of a broker. Each topic keeps even leader
+ * counts, because the count rule would otherwise undo the exchange. Replicas remember a new
+ * preferred leader for an hour and report it, so a new controller does not exchange it again.
  */
 final class TrafficBalancer {
   /** An exchange must gain at least the tolerance divided by this number. */

@@ -16,6 +16,22 @@ import java.util.function.Function;
  * How full the disks of the live brokers may become. A broker without a report has no limit: its
  * file system has no size.
  *
+ * <ul>
+ *   <li>A copy counts with what its learner has not yet reported. The learner delays that report by
+ *       two heartbeats, so the free space is more recent and the sum errs on the safe side.
+ *   <li>A copy starts only when its size is reported, because a new controller would take it for 0.
+ *   <li>Copies start up to one level and are canceled at a higher one, so that a copy does not
+ *       cancel itself.
+ *   <li>A follower of a mirrored or restored topic drops records halfway between 88 % and the
+ *       reserve, because its leaders learn of the disk up to 200 ms late. If all brokers share a
+ *       file system, twice the reserve takes the place of these 88 %, because a broker does not see
+ *       the cached or pending appends of the others.
+ *   <li>Shedding aims at a size of the replicas, which only rises while it lasts. Files are freed
+ *       late, so following the free space would shed too much.
+ *   <li>A broker above 60 % takes only its share of a topic. The count rule would give a small disk
+ *       all empty partitions, which then grow.
+ * </ul>
+ *
  * @param isShared whether all brokers have one file system, so that no placement is better than
  *     another. Only the reserve limits it
  * @param percent see {@link BalanceKeys#DISK_LIMIT}

@@ -26,6 +26,10 @@ import java.util.stream.Stream;
  *   <li>A process has exited if its address refuses connections, or if another process of the
  *       broker responds.
  * </ol>
+ *
+ * <p>The addresses in {@code meta.properties} are tried only until this process has registered. A
+ * wrong responder's address is tried again after a second. Its rejection, or its certificate for
+ * another name, does not stop a returning member, because it may belong to another cluster.
  */
 public final class ControlLinks {
   /** Performs the decisions. No method may report an outcome before it returns. */

@@ -6,6 +6,10 @@ package io.dure.link;
  * sends data at every check, and the receiver confirms that data has arrived.
  *
  * <p>The silence is counted in checks, so that a pause of this process counts as only one of them.
+ *
+ * <p>The receiver confirms only what has arrived, because an unconditional byte would hide a path
+ * that loses only large packets. It closes a connection after 30 s without data, because the
+ * sender's close may be lost.
  */
 public final class Silence {
   /** The interval between checks. */

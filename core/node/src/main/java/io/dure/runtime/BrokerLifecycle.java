@@ -15,6 +15,9 @@ import java.util.Optional;
 /**
  * Registers this process with the controller until its broker is unfenced, and sends heartbeats to
  * all peers. Accessed only from the metadata loop, except for {@link #isServing}.
+ *
+ * <p>A node that has heard from no leader for two election timeouts registers again. Leaders
+ * contact only members, so a node that was removed while paused would otherwise never learn of it.
  */
 final class BrokerLifecycle {
   private static final long HEARTBEAT_MS = 200;

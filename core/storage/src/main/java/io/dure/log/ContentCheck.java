@@ -13,6 +13,8 @@ import java.util.Set;
 /**
  * Finds the {@link MalformedBatch}es among the existing records of a log while it is scrubbed. Each
  * batch is decoded once, however many rounds read it. Used by one thread at a time.
+ *
+ * <p>Four decoded bytes count as one byte read, so the scrubber's rate also limits its CPU time.
  */
 public final class ContentCheck {
   /** The number of batches of a log that are reported, apart from incorrect timestamps. */

@@ -10,6 +10,11 @@ import java.util.Optional;
  * epoch of each, which the checksum does not cover. {@link BatchCursor} verifies offsets and
  * lengths against adjacent batches; epochs are verified against the log's epoch history. Confined
  * to the log's event loop.
+ *
+ * <p>The walk reads batches below 4 KiB in bulk. The headers of batches up to 32 KiB are read
+ * through one mapping of the range, but only if it is in the page cache, because a device error in
+ * a mapping would stop the process. From that size on, a read for each header is cheaper than its
+ * page fault. Records in the tail cache need no system call.
  */
 final class HeaderWalk {
   private final LogState logState;

@@ -19,6 +19,12 @@ import java.util.Optional;
  * Truncates a log and advances its start offset. Truncations are durable on return, because new
  * records will reuse the offsets; only {@link #moveStart} defers durability to subsequent flushes.
  * Confined to the log's event loop.
+ *
+ * <p>A truncation replays the producer state from the last snapshot before the new end. A log with
+ * producers writes one with each recovery point. It keeps the last three, the last below the high
+ * watermark, and the first in each segment. A log without producers writes none: it reads only the
+ * dropped batches, to confirm that they have none either. An empty snapshot precedes the first
+ * producer.
  */
 final class LogTruncation {
   private final LogState logState;

@@ -15,6 +15,8 @@ import java.util.stream.Stream;
  * Makes a log durable and advances its recovery point. Decides what a flush includes, when a new
  * recovery point is due, and what must be on disk before the recovery point is valid. Confined to
  * the log's event loop.
+ *
+ * <p>The recovery point lists all segments, so the interval grows by 4 MiB for each 256 of them.
  */
 final class RecoveryPointManager {
   private static final int DURABLE_CHECKPOINT_EVERY = 16;

@@ -12,6 +12,10 @@ import java.util.List;
  * immediately. All election rules apply except one: the other voters need not have timed out on
  * their leader. A failed transfer therefore costs time, but never safety. After an election timeout
  * the transfer is aborted, and the leader continues.
+ *
+ * <p>The others vote despite their contact only to replace that epoch, so a delayed message deposes
+ * no later leader. A stopping leader first waits until its decisions are committed, and exits if no
+ * voter takes over within 0.6 s.
  */
 final class LeadershipTransfer {
   private static final int NONE = Integer.MIN_VALUE;

@@ -12,6 +12,12 @@ import java.util.Set;
 /**
  * The election logic of one member of the metadata quorum, both as a voter and as a candidate. See
  * {@link Quorum} for the rules and their reasons.
+ *
+ * <p>After a closed connection, the voters start their elections 50 ms apart. If two pre-votes
+ * cross, the candidate with the higher ID yields, provided that it would vote for the other. A
+ * leader that has stepped down starts a pre-vote after the base timeout, even if the timeouts have
+ * adapted, so that a returning majority soon has a leader. Each epoch without a leader doubles the
+ * wait for votes, so slow disks cannot cause endless elections.
  */
 final class QuorumElection {
   private final NodeId self;

@@ -11,6 +11,8 @@ import java.util.List;
  * 4.1). Mutable; owned by the node's {@link Quorum}.
  *
  * <p>Committed records never change, so only later changes are tracked individually.
+ *
+ * <p>A node can be a candidate if it belongs to any set that may still apply.
  */
 public final class VoterSets {
   /**

@@ -9,6 +9,10 @@ import java.util.Optional;
  * The follower role of a replica: truncates the records that its leader never had, replicates the
  * rest, and acknowledges what is durable. Methods that change the role take the current role and
  * return the next. Owned by one {@link Replica}.
+ *
+ * <p>A replica that is deleted and added again within one epoch also becomes incomplete if its
+ * leader has an acknowledgement of the deleted log, because it cannot distinguish that from a lost
+ * log.
  */
 final class FollowerSide {
   private final ReplicaContext context;

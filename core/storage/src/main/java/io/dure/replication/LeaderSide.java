@@ -9,6 +9,9 @@ import java.util.List;
  * The leader role of a replica: sends Begin to every other replica, streams the records that each
  * lacks, and commits the records that q joined replicas have stored durably. Owned by one {@link
  * Replica}; the state of the epoch is in its {@link Leadership}.
+ *
+ * <p>A replica that restarts after joining counts only once it has reported its flushed offset.
+ * Otherwise, the epoch could open with a high watermark below its starting offset.
  */
 final class LeaderSide {
   private final ReplicaContext context;

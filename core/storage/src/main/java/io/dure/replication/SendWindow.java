@@ -10,6 +10,9 @@ import java.util.ArrayDeque;
  * #UNPACED_MESSAGES} are in flight, further messages are sent at intervals of {@link
  * Replica#PACING_MS}. Frequent small appends then share messages, which saves CPU time on both
  * brokers.
+ *
+ * <p>The window holds up to 8 MiB. Records in flight occupy the heap only until the socket accepts
+ * them.
  */
 final class SendWindow {
   private static final int UNPACED_MESSAGES = 8;

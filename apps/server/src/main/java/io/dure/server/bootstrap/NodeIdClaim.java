@@ -35,6 +35,15 @@ import org.slf4j.LoggerFactory;
  * broker's own peer connection later replaces it. All joining brokers ask the online broker with
  * the lowest ID, because no other broker knows its reservations. Confined to the main thread. Calls
  * block.
+ *
+ * <p>A reservation lasts 30 s. If the broker with the lowest ID is unreachable, each joining broker
+ * asks its {@code --join} address. Two brokers can then receive the same ID, and one of them exits.
+ *
+ * <p>The ID is stored before it is registered, but the reservation ends with the process. A broker
+ * whose directory has neither a registration nor a replica therefore reserves its stored ID again
+ * before it starts. It exits if another directory has the ID, because it would otherwise replace
+ * that broker. For the same reason, members do not remember the processes of an unregistered ID,
+ * unless it is a voter's.
  */
 final class NodeIdClaim {
   private static final Logger log = LoggerFactory.getLogger(NodeIdClaim.class);

@@ -11,6 +11,11 @@ import java.util.stream.Collectors;
  * Tracks the peers that reject this node's credentials during startup, and decides when to stop
  * waiting. A rejection counts until a connection to that address succeeds, because the peer may
  * have exited for the same reason. Holds one entry per dialed address. Not thread-safe.
+ *
+ * <p>If authentication or authorization keeps failing for 5 s, a founder exits when any other
+ * founder rejects it. Any other starting node exits when most peers reject it and none accepts it;
+ * a returning member needs at least two rejections. A running member never exits for this.
+ * Unreachable addresses are retried indefinitely.
  */
 final class StartRejections {
   /** A peer that is starting or stopping may reject connections briefly. */

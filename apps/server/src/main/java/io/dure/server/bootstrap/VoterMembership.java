@@ -19,6 +19,12 @@ import java.util.TreeSet;
  * cluster of the first member that it contacts. If there is no such member, the listed voters
  * create a cluster once each has contacted all the others on the inter-broker listener. Confined to
  * the main thread.
+ *
+ * <p>An unlisted node never founds a cluster. A sole new voter first waits 1.5 s, so that running
+ * members can reach it if it has lost its directory. If none is running and it has no directory
+ * record, it founds a new cluster, and stops when a former member connects. A voter's listener may
+ * not be more secure than the inter-broker listener. If a controller-only node has no other
+ * listener, it must use the brokers' security protocol.
  */
 final class VoterMembership implements VoterSource {
   /**

@@ -22,6 +22,11 @@ import org.slf4j.LoggerFactory;
  * Without it, the mount point of a missing volume could not be told from a new directory, which
  * needs no formatting. The record only ever prevents a start, and deleting it is always the way
  * out. Confined to the main thread.
+ *
+ * <p>Only evidence of a deletion cancels the record: the path leads to the same place on the same
+ * volume, and the directory is absent or is the recorded one. A missing volume leaves another
+ * directory instead. A node whose directory lists it as the only voter, and whose options list no
+ * other broker, does not start if the record shows that the cluster has grown.
  */
 public final class DirectoryRecord {
   private static final Logger log = LoggerFactory.getLogger(DirectoryRecord.class);

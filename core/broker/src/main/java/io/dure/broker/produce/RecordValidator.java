@@ -16,6 +16,9 @@ import java.util.Optional;
  *
  * <p>The effort is measured as a <em>cost</em>, in bytes read and decompressed, so that a caller
  * can limit it.
+ *
+ * <p>The error codes are Kafka's: UNKNOWN_SERVER_ERROR for compressed data that is cut short or has
+ * incorrect offset deltas, and INVALID_RECORD for other malformed records.
  */
 final class RecordValidator {
   /**

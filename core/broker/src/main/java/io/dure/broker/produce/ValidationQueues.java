@@ -35,6 +35,11 @@ import org.slf4j.LoggerFactory;
  * </ol>
  *
  * <p>The queued batches are part of their requests' memory. Confined to the event loop.
+ *
+ * <p>The first two limits are a quarter as large if the records are also recompressed or searched
+ * for delivery times. A connection's later batches wait behind one that has left the event loop,
+ * which preserves their order. While 1 MiB is waiting, the connection starts no further request.
+ * The threads' time counts toward the client's {@code request_percentage}.
  */
 final class ValidationQueues {
   private static final Logger LOG = LoggerFactory.getLogger(ValidationQueues.class);

@@ -10,6 +10,12 @@ import java.util.Optional;
 /**
  * Checks whether two brokers can be members of the same cluster, based only on their hello
  * messages.
+ *
+ * <p>A founder with an empty directory and the ID of a member has either lost its disk, or belongs
+ * to another cluster and has a stale address in its list. It takes the member's place only if it
+ * advertises that member's address, or if both have the same {@code cluster.id}. Each hello lists
+ * the members' addresses, so both sides of a connection apply this rule. A node with {@code --join}
+ * may have any address.
  */
 final class ClusterMembershipCheck {
   private ClusterMembershipCheck() {}

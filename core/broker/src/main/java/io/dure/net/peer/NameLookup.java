@@ -7,7 +7,11 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/** Resolves a host name without blocking an event loop. */
+/**
+ * Resolves a host name without blocking an event loop.
+ *
+ * <p>The JVM caches a name for a second, and keeps its last address for an hour while lookups fail.
+ */
 final class NameLookup {
   private static final long TIMEOUT_MS = 2_000;
 

@@ -21,6 +21,13 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The exception is the first attempt after a dead connection, during which they are dropped. If
  * the path loses only large packets, records would otherwise block the control connection too.
+ *
+ * <p>Messages can overtake each other when the connection changes, which the protocol tolerates as
+ * after a broken connection. They do not end a peer's withdrawal, because the announcement can
+ * overtake them. These connections use the IP address of the control connection, and last only as
+ * long as it does, because its handshake reveals duplicate IDs and outdated data directories. They
+ * have a limit of their own, so they neither displace clients nor use the reserve for control
+ * connections.
  */
 final class ReplicationLinks {
   private static final Logger log = LoggerFactory.getLogger(ReplicationLinks.class);

@@ -22,6 +22,9 @@ import java.util.stream.Collectors;
 /**
  * Ends the reassignments that cannot complete, which frees their disk space and their places among
  * the concurrent moves.
+ *
+ * <p>A reassignment in progress is changed only if its target includes a decommissioned broker, or
+ * lacks space. An automatic move whose target has a lost broker is also redirected or canceled.
  */
 final class MoveCancellations {
   private record Cause(String reason, NodeId target) {}

@@ -21,6 +21,9 @@ import java.util.Set;
  * for an offline broker. The leader counts of any two brokers with the same leader rank differ by
  * at most one, as far as the replica assignments allow. Replica lists are not changed, so the
  * preferred leaders can return later.
+ *
+ * <p>These moves and the balancer wait 1 ms for each partition that has just lost its leader, up to
+ * 3 s.
  */
 final class InterimLeaders {
   /**

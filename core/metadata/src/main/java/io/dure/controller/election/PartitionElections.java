@@ -29,6 +29,10 @@ import java.util.stream.Collectors;
  *
  * <p>Elections in progress are not recorded in the metadata log. A new controller restarts them,
  * based on the image and on the results of {@link StaleFenceProbes}.
+ *
+ * <p>The timeouts for a fence and for a leaderless partition grow by 1 ms for every four elections
+ * in progress, up to 3 s, because retries would only add load. A planned election, in which the
+ * leader is alive, ends as soon as the intended successor may lead.
  */
 public final class PartitionElections {
 

@@ -17,6 +17,12 @@ import java.util.List;
  *
  * <p>These decisions affect only availability. As for every change of the voting set, {@link
  * FenceResponses} determines which replica may lead.
+ *
+ * <p>The leader keeps its writes while the other replica is being suspended, so clients receive no
+ * error. A suspended replica is shown in the ISR only when the epoch that restores its vote is
+ * known to be open, because until then an election still needs the sole voter. A sole voter rejects
+ * writes as soon as its topic no longer allows it. An election then restores the other replica's
+ * vote, even if that is offline.
  */
 record SoleVoters(ControllerContext context) {
   /** Returns whether the topic of a partition lets one replica of this set continue alone. */

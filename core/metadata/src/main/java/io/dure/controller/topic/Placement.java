@@ -29,6 +29,9 @@ import java.util.function.ToIntFunction;
  * <p>The counts are fixed before any partition is formed, so the last partitions cannot make them
  * uneven. Ties go to the next broker in the order of IDs. On an evenly loaded cluster the result is
  * a rotation: P0 on B1 (B2, B3), P1 on B2 (B3, B1), P2 on B3 (B1, B2), P3 on B1 again.
+ *
+ * <p>A new topic needs no balancing. The exception is a cluster with both unequal racks and mixed
+ * replication factors, where the planner changes a few percent of them.
  */
 final class Placement {
   private static final class Rack {

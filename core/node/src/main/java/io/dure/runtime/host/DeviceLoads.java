@@ -21,6 +21,10 @@ import org.slf4j.LoggerFactory;
  * Runs the reads of one log so that its event loop does not wait for the device. A read that needs
  * a {@link Load} ends, and is repeated after another thread has run the load. Readers that need the
  * same load share it, so there are no more loads than readers. Confined to that loop.
+ *
+ * <p>A load's result is ignored if the segment has changed in the meantime. A walk of a segment
+ * proceeds in steps of 4 MiB, between which other readers have their turn. If a load has no effect,
+ * as on a failing device, the log is read directly for a second, so that the error is reported.
  */
 public final class DeviceLoads {
   private static final Logger LOG = LoggerFactory.getLogger(DeviceLoads.class);

@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  * The log of a replica together with its {@link DurabilityHost}. All changes go through this class
  * so that they become durable. It also caches the newest records for followers, and closes the log
  * once no disk I/O is in progress. Accessed only from the log's event loop.
+ *
+ * <p>A log closes in phases, which overlap for all logs on the flush threads: one flush of the
+ * records, an unflushed recovery point, and one flush that removes its mark. The shutdown fails
+ * only if the disk completes nothing for 8 s.
  */
 public final class GroupCommitLog {
   /** Target size of the records in one message to a follower. A larger batch is sent whole. */

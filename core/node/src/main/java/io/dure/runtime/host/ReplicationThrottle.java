@@ -24,6 +24,8 @@ import java.util.Map;
  * A changed limit applies from the next send.
  *
  * <p>A permitted send may exceed a limit by its own size, which delays the next send accordingly.
+ *
+ * <p>A learner receives old records 1 MiB at a time, so that new ones are not queued behind them.
  */
 public final class ReplicationThrottle {
   /** Capacity of a bucket, in milliseconds of its rate. */

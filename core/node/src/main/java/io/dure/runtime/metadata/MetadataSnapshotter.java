@@ -22,6 +22,11 @@ import java.util.function.Supplier;
  * installs snapshots from the leader, and deletes the log prefix that they cover. Writes one
  * snapshot at a time. Accessed only from the metadata loop; snapshots are encoded, decoded and
  * written on flush threads, because that takes time in proportion to the image.
+ *
+ * <p>The interval between snapshots grows with the number of partitions, so the cost per record is
+ * constant. A sole voter has no other copy of its log, so one corrupt record would cost all later
+ * changes. It therefore also takes a snapshot when it stops, and one second after a change, plus
+ * one for every 2,000 partitions.
  */
 final class MetadataSnapshotter {
   /** The configured interval between snapshots applies to each this many partitions. */

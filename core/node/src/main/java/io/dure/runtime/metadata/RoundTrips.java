@@ -13,6 +13,11 @@ import java.util.function.Predicate;
  * Measures the round-trip time to the connected peers, for the timeouts of elections. A peer's time
  * is the shortest of its recent samples, so it reflects the distance rather than a queue or a
  * pause. Accessed only from the metadata loop.
+ *
+ * <p>Elections wait 200 ms for votes or fence responses, 300 ms for a preferred replica, and 500 ms
+ * before a partition is leaderless. Each wait lasts at least two round trips to the most distant
+ * reachable peer, measured as the shortest of eight pings so that pauses do not count. Timeouts for
+ * silence ignore the distance, because heartbeats arrive at the same rate.
  */
 final class RoundTrips {
   private static final long INTERVAL_MS = 1_000;

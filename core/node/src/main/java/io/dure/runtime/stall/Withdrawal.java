@@ -11,6 +11,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * soon as the stall ends, because a partition may have no majority without it.
  *
  * <p>{@link #check} is called only from the watchdog, and the other methods from any thread.
+ *
+ * <p>A node withdraws only in favor of peers that are not slow themselves. It notifies them,
+ * because adaptive timeouts can be long. A node that leads nothing also withdraws: its image may be
+ * outdated, its clients wait for its loops, and it misses no flush that it could have performed.
  */
 public final class Withdrawal {
   /** The interval at which {@link #check} must be called. */

@@ -24,6 +24,9 @@ import java.util.SequencedSet;
  *
  * <p>Thread-safe. The pool's monitor is never held during I/O or while a file's monitor is
  * acquired.
+ *
+ * <p>An unflushed segment is flushed before it loses its descriptor, because a failed write may be
+ * reported only to descriptors that were open at the time. This blocks the event loop.
  */
 public final class DescriptorPool extends ForwardingDisk {
   private static final String SEGMENT_SUFFIX = ".log";

@@ -22,6 +22,9 @@ import org.slf4j.LoggerFactory;
  * Deletes the obsolete files of a broker in the background. It runs one short task at a time, so it
  * needs one thread and one descriptor, however many files wait. The queue has an entry for each
  * request, which produces its names on demand. Thread-safe.
+ *
+ * <p>A file whose name may be used again, as after a truncation, is first renamed. When a log is
+ * closed, its queued files are left to its next recovery.
  */
 public final class FileReaper {
   private static final Logger LOG = LoggerFactory.getLogger(FileReaper.class);

@@ -25,6 +25,10 @@ import java.util.Optional;
  *
  * <p>Only the thread that opens the log, and then its event loop, creates the directory. Flushes
  * may run on any thread.
+ *
+ * <p>A directory of another topic with the same name is durably removed or set aside when the
+ * replica is opened, so that its records are never attributed to the new topic. A directory whose
+ * first write was interrupted is deleted at startup, because none of its records was acknowledged.
  */
 public final class LogDirectory extends ForwardingDisk {
   private enum State {

@@ -12,6 +12,9 @@ import org.apache.kafka.common.utils.internals.CloseableIterator;
  * batches, so a batch with a valid checksum may contain anything: data that cannot be decompressed,
  * offsets of other batches, or a few KiB that expand to several GiB. Such a batch cannot crash the
  * broker and consumes only bounded memory and time.
+ *
+ * <p>A batch has the limit of Produce. Beyond 32 MiB or 65,536 headers, a record keeps its key and
+ * 1 MiB of headers, and a checksum replaces its value.
  */
 public final class BatchRecords {
   /** A larger record of a compressed batch is {@linkplain AbridgedRecord abridged}. */

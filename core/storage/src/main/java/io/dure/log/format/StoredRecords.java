@@ -8,6 +8,8 @@ import java.util.Optional;
 /**
  * Scans and rewrites stored batches without holding their records, so the memory does not depend on
  * their decompressed size. For threads that may block. Not thread-safe.
+ *
+ * <p>A batch is decoded up to 2 GiB, or 32 times its size.
  */
 public final class StoredRecords implements AutoCloseable {
   /**

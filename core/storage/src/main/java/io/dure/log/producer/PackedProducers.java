@@ -7,6 +7,9 @@ import java.util.Optional;
 /**
  * Holds a log's {@link ProducerTable}. While the log is idle, the table is stored as an encoded
  * snapshot, which uses a fifth of the memory. Confined to the log's event loop.
+ *
+ * <p>A log that has seen transactions is not packed, because a snapshot does not fully capture
+ * them.
  */
 public final class PackedProducers implements EvictableProducers {
   private static final byte[] NO_PRODUCERS = {};

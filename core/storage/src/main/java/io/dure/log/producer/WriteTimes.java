@@ -8,6 +8,10 @@ import java.util.OptionalLong;
  * The times at which the producers of a table last wrote, by the broker's clock. Record timestamps
  * play no part, because clients choose them. A live table uses the monotonic clock, and a snapshot
  * the wall clock. An unknown time is replaced with one that cannot be earlier than the write.
+ *
+ * <p>A snapshot without times counts from the modification time of its file. Batches that are
+ * replayed after a crash or a truncation count from the replay. Each check for expired producers
+ * requests a snapshot, so this applies only to recent batches.
  */
 record WriteTimes(Collection<Producer> producers, ProducerTracker tracker) {
   /** Converts the times of a loaded table. A batch that was replayed counts as written now. */

@@ -37,6 +37,10 @@ import java.util.stream.Stream;
  *
  * <p>If a power loss cannot explain the state of the log, or data below the recovery point is
  * missing, the log is damaged: it is marked as incomplete and the unreadable data is quarantined.
+ *
+ * <p>Recovery also reads the last byte before the recovery point, because an append to a block that
+ * the device cannot read would fail. Such a file is copied, and its lost records are repaired like
+ * corrupt ones.
  */
 public final class LogRecovery {
   private static final int CHUNK_BYTES = 1 << 20;

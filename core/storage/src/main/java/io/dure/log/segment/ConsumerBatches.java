@@ -13,6 +13,12 @@ import java.util.function.LongFunction;
  * kafka-go panics at two empty batches in a row.
  *
  * <p>If no record follows, the result is the last batch, with which a consumer reaches the end.
+ *
+ * <p>After a response with only empty batches, kafka-go returns to offset 1, and kafka-python 2.0
+ * throws an exception. kafka-go also does not advance after a single compressed batch whose
+ * remaining records precede the requested offset. A response that ends before the available records
+ * counts as the partition's size limit toward {@code fetch.min.bytes}, because waiting cannot
+ * enlarge it.
  */
 public final class ConsumerBatches {
   private ConsumerBatches() {}

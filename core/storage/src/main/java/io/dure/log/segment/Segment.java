@@ -21,6 +21,11 @@ import java.util.stream.Stream;
  *
  * <p>Invariant: {@code sizeBytes} is the end of the last complete batch; the rest of the file
  * contains only preallocated zeros.
+ *
+ * <p>A segment is extended with aligned chunks of zeros, up to 64 KiB. Linux stores a chunk in one
+ * folio, which halves the cost of writing it, and a flush that overwrites blocks costs half as much
+ * as one that extends the file. Larger chunks and {@code fallocate} slow down the page cache.
+ * Direct writes are large enough to need no zeros.
  */
 public final class Segment {
   public static final TimedOffset NO_TIME = new TimedOffset(-1, -1);

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * The timestamps by which retention, compaction and lookups judge a segment without reading it.
  * Those that the recovery point does not have are loaded on their first use. Confined to the log's
  * event loop.
+ *
+ * <p>That walks the segment from its last time entry, because the time index may have lost its end;
+ * without timestamps, it walks the whole segment.
  */
 public final class SegmentSummary {
   /**

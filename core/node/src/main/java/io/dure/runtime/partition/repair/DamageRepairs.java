@@ -17,6 +17,14 @@ import org.slf4j.LoggerFactory;
 /**
  * The corrupt ranges of one event loop's logs. Runs one {@link RangeRepair} at a time, and repeats
  * those that fail, since another replica may come back online. Accessed only from that loop.
+ *
+ * <p>Until a range is repaired, readers stop at it with KAFKA_STORAGE_ERROR, which clients retry
+ * silently. After 10 s of failed repairs, or at once without other replicas, the error becomes
+ * CORRUPT_MESSAGE, and the repair is retried every 30 s.
+ *
+ * <p>Damaged records below the log start offset are overwritten with an empty batch of the same
+ * size, because lookups pass over them. A recovery from further damage can lower the start offset.
+ * Reads and scrubs then treat that batch as a damaged range.
  */
 public final class DamageRepairs {
   private static final Logger LOG = LoggerFactory.getLogger(DamageRepairs.class);

@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * startup, because the disk may have changed while the node was down; further rounds follow
  * periodically. The first round that reads a log also decodes its records, and reports malformed
  * batches. Accessed only from that loop; background tasks read the disk.
+ *
+ * <p>It reads faster than its usual rate if that is needed to finish in half the interval. After a
+ * failed read, it reads at up to 256 MiB/s for 10 s to find the range.
  */
 public final class Scrubber {
   private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);

@@ -17,6 +17,9 @@ import java.util.concurrent.Executor;
  * <p>The limit is what the follower has acknowledged within the last {@link #QUEUE_MS}. Its disk
  * therefore has work for about that long, whatever its speed and the number of leaders, and a fast
  * or distant follower is not slowed down. The partitions take turns. Accessed only from that loop.
+ *
+ * <p>The limit is at least 4 MiB for all loops together. A message leaves the window when it is
+ * acknowledged, when the follower reports that it lacks it, or after 5 s.
  */
 final class CatchUpWindow {
   static final long QUEUE_MS = 500;

@@ -8,6 +8,10 @@ import java.util.function.BooleanSupplier;
  * leader is known. This usually takes a few milliseconds, whereas a client that receives
  * NOT_LEADER_OR_FOLLOWER without the new leader would back off for 100 ms. The queued batches are
  * part of their requests' memory, which limits them. Accessed only from the partition's event loop.
+ *
+ * <p>The pending appends of a fenced leader commit if it is reelected, and otherwise fail before
+ * the log can be truncated. Coordinators hold no writes, because they reload their state in each
+ * epoch.
  */
 public final class LeaderChangeQueue {
   /** How long writes are queued after a failure. A longer election lacks replicas. */

@@ -38,6 +38,14 @@ import java.util.function.Predicate;
  * form at least a commit quorum. Every election therefore learns the offset, and the leader
  * appointment propagates it to all replicas, so deleted records stay deleted across leader and
  * replica changes.
+ *
+ * <p>A follower confirms the offset again in each epoch and whenever it starts replicating, because
+ * it may have lost its log. Both of its recovery points must contain the offset, because the loss
+ * of one is not detected.
+ *
+ * <p>A replica that starts at the offset receives the producer state, which takes up to about 150
+ * bytes per producer. The leader sends it as soon as it has loaded that state, because a later
+ * deletion would require another load.
  */
 public final class LogStartOffset {
   /** The replica that owns this log start offset. */

@@ -11,6 +11,9 @@ import java.util.Optional;
  * also measure the write rate, so that a new leader has it immediately. Times are multiples of a
  * round, the usual interval between two measurements, which is 10 s. Accessed only from the
  * partition's event loop.
+ *
+ * <p>Followers see no fetches, so the controller keeps a fetch rate until the new leader has
+ * measured for as long.
  */
 public final class PartitionLoad {
   private static final int WRITE_WINDOW_ROUNDS = 6;

@@ -15,6 +15,9 @@ import org.slf4j.LoggerFactory;
  * requests a new leader from the controller until it can commit again. The network between this
  * node and its followers may be broken while all of them can still reach the controller. Accessed
  * only from the partition's event loop.
+ *
+ * <p>The leader waits 30 s longer if its followers acknowledge other partitions, or if the records
+ * only wait for a disk, because an election would add to their load.
  */
 final class StuckLeader {
   private static final Logger LOG = LoggerFactory.getLogger(StuckLeader.class);
