@@ -9,6 +9,9 @@ import java.util.function.Predicate;
 /**
  * What the controller knows about the objects of the cluster's backup.
  *
+ * <p>A user does not receive the ranges of topics that it may not describe, but receives the
+ * counts, because hiding them would report a damaged backup as healthy.
+ *
  * @param checkedMs the time at which the last complete check of the keys began; empty until this
  *     controller has completed one, so that damage is unknown
  * @param checkProblem why the last check has failed, until one succeeds

@@ -12,6 +12,12 @@ import java.util.List;
  *
  * <p>A replica that restarts after joining counts only once it has reported its flushed offset.
  * Otherwise, the epoch could open with a high watermark below its starting offset.
+ *
+ * <p>A leader compares its log with the remote range in the image that has its appointment, by the
+ * epoch of the last record and not only by its offset. Uncommitted records of a deposed leader
+ * would otherwise take the place of remote ones. A range without records has no epochs, and is
+ * compared only by its offset. A leader that discards its log rejects its pending appends, which
+ * the new high watermark would otherwise acknowledge.
  */
 final class LeaderSide {
   private final ReplicaContext context;

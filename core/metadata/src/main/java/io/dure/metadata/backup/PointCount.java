@@ -7,6 +7,9 @@ import java.util.Optional;
  * The number of restore points that the backup must have, by which any controller notices those
  * that disappear. The cluster deletes only the points before {@code fromMs}.
  *
+ * <p>After a loss, expiry waits for a tenth of the retention, and at most an hour, so that points
+ * that return are recognized.
+ *
  * @param stored the number of points from {@code fromMs} to {@code untilMs}, both inclusive
  * @param missing the number of further points that have disappeared
  * @param noticedMs the time at which {@code missing} has last grown

@@ -17,6 +17,10 @@ import java.util.stream.Stream;
  * disks. They belong to the log only while they reach its local start offset: a deletion beyond
  * them needs no bucket, and no change of the metadata.
  *
+ * <p>If an extension is being committed during such a deletion, the expired records return until
+ * retention is applied again. Chunks that were uploaded meanwhile lack their epochs, so later
+ * records begin a span of their own.
+ *
  * @param version increases with each change, so that a delayed one is rejected
  * @param spans ascending ranges of offsets. The records between two spans are lost, and an operator
  *     has accepted that

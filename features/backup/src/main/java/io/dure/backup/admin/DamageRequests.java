@@ -18,7 +18,12 @@ import io.dure.security.AclOperation;
 import java.util.List;
 import java.util.Optional;
 
-/** Authorizes the acceptance of damage and passes it to the controller, on the home event loop. */
+/**
+ * Authorizes the acceptance of damage and passes it to the controller, on the home event loop.
+ *
+ * <p>Accepting the damage of a tiered topic requires Delete on it. Alter on the cluster would
+ * otherwise remove records that the same user may not remove with DeleteRecords.
+ */
 record DamageRequests(BackupServices services) {
   /** The declaration for the table of operations. */
   static final Permission TO_ACCEPT =

@@ -26,7 +26,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Purges topics that the cluster has already erased from its backup. Runs on the home loop. */
+/**
+ * Purges topics that the cluster has already erased from its backup. Runs on the home loop.
+ *
+ * <p>A purge is a metadata record with the topic's ID, which is removed after the chunks, so it
+ * survives failures of the controller. The controller records it only with or after the topic's
+ * erasure, because a broker's image may be too old to tell that the topic is live. A name is
+ * resolved to IDs through the points, so that a recreated topic is not purged instead. The marker
+ * is stored before the chunks are deleted, so that they are not reported as damage.
+ */
 record PurgeRequests(BackupServices services) {
   /** Each is held in memory while it is searched. */
   private static final int CONCURRENT_POINTS = 2;

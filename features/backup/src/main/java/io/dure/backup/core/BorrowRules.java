@@ -13,6 +13,17 @@ import java.util.stream.Stream;
 /**
  * Decides which tiered records a restore <em>borrows</em>: it does not copy them, and the new
  * partition reads them where they are until its leader has copied them to the cluster's backup.
+ *
+ * <ul>
+ *   <li>The ranges are committed in the batch of their topic, or a leader could begin an empty log
+ *       below the range.
+ *   <li>A partition with too many origins or spans is copied. No origin is dropped, because it may
+ *       be the only location of a chunk.
+ *   <li>Borrowed records have leader epoch 0. A consumer would otherwise find an epoch that the new
+ *       partition does not have, and assume a truncation.
+ *   <li>A span has only transactions that had ended before the cut, so the footers decide those
+ *       that cross the local start.
+ * </ul>
  */
 public final class BorrowRules {
   /** Each restore of a cluster that is still copying its history adds origins. */

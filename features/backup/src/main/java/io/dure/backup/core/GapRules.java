@@ -13,6 +13,12 @@ import java.util.stream.Collectors;
 /**
  * Decides how a restore passes offsets that cannot be read. It omits them only if an operator has
  * accepted that, and a gap never commits a transaction whose outcome it has taken.
+ *
+ * <p>A marker at a gap commits only a transaction in a span whose footers show its commit. Another
+ * chunk's footer may have been written after the cut, and describe a commit that the point lacks.
+ * The replay of {@code __consumer_offsets} discards pending offsets at a gap, because a later
+ * marker would commit them. Offsets between the spans of a point were accepted in the source
+ * cluster, and follow the same rules.
  */
 public final class GapRules {
   private GapRules() {}

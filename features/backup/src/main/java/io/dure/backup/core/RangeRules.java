@@ -18,6 +18,15 @@ import java.util.stream.Stream;
  * <p>A restore point keeps all chunks from the first span of a range on. That span is therefore
  * committed, empty, while the claim of the cut that has used its series is the newest. Only then
  * are records verified and added.
+ *
+ * <ul>
+ *   <li>A span keeps its chunks whatever its URL is, because two URLs can lead to the same objects.
+ *   <li>A further empty span begins if a cut has used an earlier series than that of the last span.
+ *       After the backup has moved to an older copy, the leader may continue such a series, and no
+ *       more records would leave the disks.
+ *   <li>The local start moves only if the range ends with the same epoch as the log at that offset.
+ *       This protects the disks from a range that release 0.2.0 has left behind.
+ * </ul>
  */
 public final class RangeRules {
   /** Gaps divide spans, so a range can have more spans than series. */

@@ -13,6 +13,10 @@ import java.util.stream.Stream;
  * can expire a record: a span of unknown size counts toward no limit, and unreadable offsets expire
  * only with their whole span, which needs no request to the store.
  *
+ * <p>A local segment that begins before the local start is not counted, because replicas roll
+ * independently and a new leader would count remote records twice. A record without a timestamp has
+ * the time of its upload.
+ *
  * @param localBytes at most the size of the records that follow the range
  * @param wallMs empty while the clock is implausible
  */

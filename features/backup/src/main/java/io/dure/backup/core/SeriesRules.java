@@ -11,6 +11,26 @@ import java.util.Optional;
 /**
  * Decides whether a leader continues a partition's newest series or begins another (invariants 4
  * and 7).
+ *
+ * <p>A leader begins a new series in these cases:
+ *
+ * <ul>
+ *   <li>The last chunk does not match the log, after an unclean election or because retention has
+ *       passed it. A restore would mix two histories, or find a gap.
+ *   <li>Compaction has purged tombstones or markers after the end of the series. A restore would
+ *       bring deleted keys back.
+ *   <li>The series is below the partition's floor. Expiry could delete chunks that the new point
+ *       needs.
+ *   <li>The series is twice as large as the compacted log. The backup would grow without limit.
+ *   <li>An object with records that are still on the disks is lost. Every later point would have
+ *       the gap.
+ *   <li>The log's start is below that of the previous point. A leader that has missed a deletion
+ *       would continue a series whose first offsets the sweep removes.
+ * </ul>
+ *
+ * <p>A log is compared with its series if it has compacted offsets, whatever its {@code
+ * cleanup.policy}, because disabling compaction would otherwise keep the removed values in the
+ * store.
  */
 public final class SeriesRules {
   /**

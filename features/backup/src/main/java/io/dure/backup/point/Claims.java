@@ -34,6 +34,18 @@ import org.slf4j.LoggerFactory;
 /**
  * Ensures that this cluster is the only writer of its backup, during one term of the controller;
  * see {@link ClaimRules}. Confined to the home event loop.
+ *
+ * <ul>
+ *   <li>A token is committed before it is stored, and the metadata keeps the earlier tokens whose
+ *       requests may still arrive. After a failover or a delayed request, the cluster would
+ *       otherwise take its own token for another cluster's.
+ *   <li>Each broker must find the token in its store, because brokers with different URLs, or with
+ *       a directory that they do not share, would each store a part of a point.
+ *   <li>The permission to upload ends after about two intervals unless it is renewed, so the
+ *       brokers of a cluster that has lost its claim stop uploading.
+ *   <li>Only a first claim creates the root of a directory. Without it, uploads and deletions fail,
+ *       because a mount point would receive a second backup, or a point would be taken for deleted.
+ * </ul>
  */
 final class Claims {
   private static final Logger LOG = LoggerFactory.getLogger(Claims.class);

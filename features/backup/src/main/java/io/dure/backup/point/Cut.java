@@ -52,6 +52,10 @@ import java.util.stream.Stream;
  *       is committed before its records.
  *   <li>The coordinators and leaders confirm that none was replaced meanwhile.
  * </ol>
+ *
+ * <p>An earlier remote range could end before the pinned log, and a restore would then omit all
+ * remote records of the partition. The attempt fails if the controller's image had missed such an
+ * extension.
  */
 final class Cut {
   private final BackupServices services;

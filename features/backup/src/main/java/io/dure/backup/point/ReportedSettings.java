@@ -15,6 +15,10 @@ import java.util.Set;
 /**
  * Collects the startup settings of all nodes during one term of the controller; see {@link
  * SettingRules}. Confined to the home event loop.
+ *
+ * <p>No point waits for the responses, because a slow node would delay the backup. Nodes compare
+ * {@code backup.secret} by 32 bits of a key that is derived as slowly as the one that encrypts the
+ * users, so that the comparison offers no faster way to guess the secret.
  */
 final class ReportedSettings {
   private final BackupServices services;

@@ -33,6 +33,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A backup is identified by its contents: the first location that has a usable chunk serves it,
  * whichever URL the chunk was written to.
+ *
+ * <ul>
+ *   <li>A span is read from the cluster's own location first, then from its URL, and then from its
+ *       origins.
+ *   <li>A chunk that is missing or damaged is replaced by any other with the same offsets.
+ *   <li>A permanent rejection by another location than the first is a gap, with that cause. The
+ *       records of a deleted bucket could otherwise never be given up.
+ *   <li>A key whose read S3 denies is missing if a listing lacks it. Some stores deny the read of
+ *       any missing key, which would hide the other chunks and locations.
+ *   <li>A gap begins at the first transaction whose outcome is only in the lost footers. A {@code
+ *       read_committed} consumer would otherwise receive aborted records.
+ * </ul>
  */
 public final class Series {
   private static final int MAX_SUMMARY_ENTRIES = 1_000;

@@ -29,7 +29,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Finds what the cluster has that a restore must not change. Runs on the home event loop. */
+/**
+ * Finds what the cluster has that a restore must not change. Runs on the home event loop.
+ *
+ * <p>The metadata log shows neither startup settings nor groups, so both are requested from the
+ * live brokers. The controller checks again for topics when it appends a cluster-wide setting.
+ */
 record ExistingState(BackupServices services, ClusterImage image) {
   /** Requests from the brokers only what these records of a point concern. */
   Async<MetadataRules.Existing> read(List<MetadataRecord> records) {

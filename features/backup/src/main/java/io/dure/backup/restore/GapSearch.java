@@ -32,6 +32,10 @@ import java.util.stream.Stream;
 /**
  * One step of the search for the gaps that a restore would find. It lists keys, and reads only the
  * offsets that the source cluster has marked as damaged. Confined to the home event loop.
+ *
+ * <p>The command holds the position, so brokers keep no state. A restore does not wait at the gaps
+ * of a borrowed span, so the search normally checks only its first 2,000 chunks and its markers,
+ * and says so in a notice.
  */
 public final class GapSearch {
   /** A step begins no task after this time, so that the command can show progress. */

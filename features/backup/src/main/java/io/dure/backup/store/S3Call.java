@@ -9,6 +9,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * One operation on an S3 bucket. Its requests and their retries share a deadline, which progress
  * postpones. Thread-safe.
+ *
+ * <p>The last bytes of an upload, which are in the socket's buffer, must arrive within half of the
+ * timeout.
  */
 final class S3Call {
   enum Operation {

@@ -39,6 +39,11 @@ import org.slf4j.LoggerFactory;
 /**
  * The damage that the controller knows. Each finding has a marker in the backup, so it outlasts the
  * controller, and a restore into another cluster finds it. Confined to the home event loop.
+ *
+ * <p>Each sweep reads the marked offsets again, so a repaired object does not stay reported. A
+ * finding requires that the backup has a claim before and after the read, because an unmounted
+ * directory would otherwise offer all its records to be given up. An accepted gap keeps a marker
+ * until its points expire, because they still lack the offsets.
  */
 final class DamageLog {
   static final int CONCURRENT_CHECKS = 8;

@@ -19,6 +19,14 @@ import java.util.stream.Stream;
 /**
  * Deletes the restore points that {@link ExpiryRules} expires, and the old claims, and reads the
  * points that a sweep needs. Confined to the home event loop.
+ *
+ * <p>If the store rejects the deletion of a point, the floors of that point apply, and all other
+ * work continues. A retention lock would otherwise stop points or checks, or a listed point would
+ * lose its chunks.
+ *
+ * <p>The last point that has an unavailable topic, and all later ones, stay until the points that
+ * name it are older than the retention. The topic would otherwise lose its backup just when its
+ * replicas may be lost, or when an operator deletes it in order to restore it.
  */
 final class Expiry {
   private final BackupServices services;

@@ -27,6 +27,10 @@ import java.util.function.Supplier;
 /**
  * Merges small chunks, removes deleted records from the first chunk of a series, and deletes the
  * chunks that this has replaced. Confined to the home event loop.
+ *
+ * <p>No chunk of a partition with a loan is replaced, because the borrower has its own named chunk.
+ * A rewrite that has found a gap is repeated after the same wait, so that deleted records do not
+ * stay in a chunk that was repaired later.
  */
 final class Rewrites {
   /** A partition whose start moves often passes a chunk without a rewrite. */

@@ -21,6 +21,9 @@ import java.util.stream.Stream;
  * Measures the spans whose size is unknown, because they have lost offsets or an earlier release
  * has written them. It keeps the results that the metadata does not have yet. Confined to the home
  * event loop.
+ *
+ * <p>After DeleteRecords, only the footers of the deleted records are read. Any other span costs
+ * one footer per chunk, and is measured only if its topic has a size limit.
  */
 final class RemoteSizes {
   private final BackupServices services;

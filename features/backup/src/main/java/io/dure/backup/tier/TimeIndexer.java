@@ -19,6 +19,9 @@ import java.util.Set;
  * Builds the index of timestamps for the spans that lack one, such as those of an earlier release,
  * from the keys of their chunks. Other records enter the index when they are verified. Confined to
  * the home event loop.
+ *
+ * <p>A span has four sections and one more per 1,000 chunks, up to 128. Restore points include the
+ * indexes if they have at most 25,000 sections in total.
  */
 final class TimeIndexer {
   /** After these, the progress is committed, and the next partition has its turn. */

@@ -27,7 +27,19 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Uploads the chunks of one partition, one at a time. Confined to the home event loop. */
+/**
+ * Uploads the chunks of one partition, one at a time. Confined to the home event loop.
+ *
+ * <p>A pin keeps records, but not the index of their aborted transactions, on which the consumers
+ * of a tiered topic rely. No consumer may therefore read a chunk's records that had left the log
+ * when it was uploaded. If they were deleted, the leader waits until the deletion is durable. If
+ * they were moved to tiered storage, it fails the attempt. If compaction has removed them, it
+ * replaces the series when the topic becomes tiered.
+ *
+ * <p>The segments are read twice, to verify the batches and then to send them, so that a leader
+ * neither stores a corrupt batch nor buffers a chunk. An upload to a directory is flushed every 256
+ * KiB, so that the logs' flushes do not wait for a whole chunk.
+ */
 final class PartitionUpload {
   private static final long DELETION_POLL_MS = 10;
   private static final long DELETION_TIMEOUT_MS = 3_000;

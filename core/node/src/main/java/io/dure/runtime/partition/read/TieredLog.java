@@ -19,6 +19,12 @@ import java.util.function.Consumer;
 
 /**
  * A replica's log together with its records in a bucket. Used within one task of its event loop.
+ *
+ * <p>A replica can learn a new local start before its image has the range that covers the records
+ * below it. If it reported these offsets as out of range, a consumer would reset its position and
+ * skip records. Only a leader whose image has its own election therefore returns that error for a
+ * tiered partition. If it knows no remote records, it first confirms its leadership, because a
+ * successor may have extended the range.
  */
 public record TieredLog(ReplicaHost host, RemoteRange range) {
   public static TieredLog of(ReplicaHost host) {

@@ -21,6 +21,9 @@ import java.util.Optional;
  *   <li>A restore point can exceed the size limit. That limit protects the disks, so it applies as
  *       soon as the restored partition grows.
  * </ul>
+ *
+ * <p>After a restore, time retention on the disks and in the store counts no record as older than
+ * the restore. The size limit waits for at most a day.
  */
 final class EffectiveRetention {
   /** After this time, the size limit also applies to a restored partition that has not grown. */
