@@ -35,6 +35,9 @@ import java.util.Set;
  * <p>All KIP-848 records are written before the classic group's record is deleted. The group epoch
  * is written last and deleted first. A coordinator that replays records of both kinds can therefore
  * determine which set is complete, even if a conversion was interrupted between two batches.
+ *
+ * <p>A classic group can be converted in any state. A member then owns its last assignment and the
+ * partitions that it has reported, until it reports otherwise.
  */
 final class Conversion {
   private final GroupTable table;

@@ -21,6 +21,11 @@ import java.util.Optional;
  * Handles the commands for streams groups: finds or creates the group, converts an empty classic
  * group and back, and applies the rules in {@code group.streams}. Changes of topics and settings
  * take effect with the next heartbeat.
+ *
+ * <p>If a replay finds records of two group types for one ID, the type of the later record wins.
+ * The endpoint epoch is a hash of the endpoints and their tasks, because a counter could repeat a
+ * value on another coordinator. The coordinator only names the missing internal topics; the handler
+ * creates them as the member's own CreateTopics request.
  */
 final class StreamsGroups {
   private final GroupTable table;

@@ -8,6 +8,14 @@ import java.util.Optional;
  * StreamsGroupDescribe have no field for it, so both carry it in two reserved client tags of each
  * member to which it applies. Kafka Streams does not allow tag names of their length.
  *
+ * <p>A member that joins again keeps the request; the successor of a static member does not inherit
+ * it.
+ *
+ * <p>Every thread of the failed process repeats the request until it has stopped. A repetition is
+ * recognized by the process ID in the sender's own record, and changes nothing. The records of that
+ * process are written last, so a repetition completes a decision that was committed only in part. A
+ * request is never rejected for lack of memory, and adds less than 1 KiB to a member.
+ *
  * @param member the ID of the member that made the request
  * @param process the ID of that member's process
  */

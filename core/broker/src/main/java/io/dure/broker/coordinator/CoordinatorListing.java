@@ -26,6 +26,10 @@ import java.util.function.Consumer;
  * and the console; exporters that use other clients fail on a duplicate. These get an error if a
  * partition moves away during the listing.
  *
+ * <p>A broker waits up to a second for a partition that has moved or is loading. It then returns
+ * the other entries with COORDINATOR_LOAD_IN_PROGRESS, and keeps the partition in its listings for
+ * the client's retry. A broker with outdated metadata returns that error immediately.
+ *
  * @param <T> the type of the entries
  */
 public final class CoordinatorListing<T> {

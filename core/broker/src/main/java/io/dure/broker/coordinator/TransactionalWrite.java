@@ -21,6 +21,10 @@ import java.util.function.Consumer;
  *         ├─ previous marker missing ── coordinator, which waits for it ▶ prepare again
  *         └─ stale epoch ── coordinator, which knows the cause ────────▶ reject
  * </pre>
+ *
+ * <p>A partition cannot tell a timeout from a takeover, so its leader asks the coordinator about a
+ * stale epoch. A batch that the marker overtakes after this check receives INVALID_PRODUCER_EPOCH,
+ * after which the Java producer can also abort.
  */
 public final class TransactionalWrite {
   /** A partition to write to. It receives exactly one call after those of {@link #prepare}. */

@@ -6,7 +6,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Keeps the stored matches of a group's patterns up to date. */
+/**
+ * Keeps the stored matches of a group's patterns up to date.
+ *
+ * <p>Patterns are matched a bounded amount per tick, so a member with an expensive pattern receives
+ * its partitions later. Members with the same pattern share the result, based on the first member's
+ * permissions until that member leaves. A change of ACLs matches all topics again.
+ */
 final class PatternMatches {
   private PatternMatches() {}
 

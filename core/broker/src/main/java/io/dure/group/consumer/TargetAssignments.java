@@ -14,7 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Keeps a group's epoch and its target assignment up to date with its members and topics. */
+/**
+ * Keeps a group's epoch and its target assignment up to date with its members and topics.
+ *
+ * <p>The next assignment is delayed by 1 ms per ten members and partitions, so that members that
+ * start together share it. If new partitions do not fit in memory, a group keeps its assignment and
+ * retries every 10 s.
+ */
 public final class TargetAssignments {
 
   /**

@@ -15,6 +15,11 @@ import java.util.stream.Stream;
 
 /**
  * The rules of membership with the records of a streams group, and with tasks that change roles.
+ *
+ * <p>A standby is kept until the previous owner has revoked the active task, and is then replaced
+ * without a revocation. Replacing a static member needs no epoch. The successor's target is
+ * therefore written first, and a new coordinator starts an epoch if it finds a target without a
+ * member.
  */
 public final class StreamsMembership extends Membership<TaskKey, StreamsMember> {
   private final StreamsGroup group;

@@ -17,6 +17,11 @@ import java.util.stream.Stream;
  * Assigns tasks evenly and, within that limit, to members that have their state. Tasks with state
  * are balanced first, so that they do not gather on a few members. A standby is in another process
  * than the task's other copies, and in one that shares as few client tags with them as possible.
+ *
+ * <p>Members differ by at most one task, and processes get shares in proportion to their threads.
+ * Within these quotas, a task goes to its previous owner, to the process of a standby, to the
+ * process that reports the highest offset for it, or to the least loaded process. The offsets that
+ * members report are not stored.
  */
 public final class TaskAssignor {
   /**

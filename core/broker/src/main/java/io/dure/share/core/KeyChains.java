@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Links the scanned records of each key in offset order. A chain holds the first pending records of
  * its key; any others are shelved or not scanned yet.
+ *
+ * <p>Chains grow only at the tail, so a redrive restarts the scan. Held records stay locked
+ * meanwhile, and block the earlier records of their keys.
  */
 final class KeyChains {
   private final PendingRecords records;

@@ -15,6 +15,11 @@ import java.util.stream.IntStream;
  * The keys and delivery times of records that were not due when their pages were stored. A new
  * leader takes them from here instead of from the log, where old records are far apart and may be
  * remote or unavailable. Immutable.
+ *
+ * <p>They are stored for delayed records, and for the records that these block, while there are at
+ * most 4,096 of a kind. With key order, this includes delayed records that have become due. Storing
+ * more would enlarge every write. Beyond that number, a leader without key order skips the pages
+ * that have nothing due, and reads all other records from the log.
  */
 final class KnownRecords {
   /** A share-partition stores this many delayed records, and as many blocked ones. */

@@ -6,6 +6,9 @@ import java.util.Arrays;
  * The keys of the records that the current scan has left on the shelf. Later records with these
  * keys must stay there too. If the keys do not all fit, the scan collects those of due records
  * instead, and the next scan tracks exactly these.
+ *
+ * <p>With key order, a chain is shelved from its tail. A due record with an unknown key stays
+ * shelved until the next rescan.
  */
 final class ShelvedKeys {
   /** Whether an earlier record with a key is shelved. */

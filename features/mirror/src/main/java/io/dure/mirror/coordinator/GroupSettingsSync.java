@@ -14,7 +14,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Copies the settings of groups of any type. Stateless. */
+/**
+ * Copies the settings of groups of any type. Stateless.
+ *
+ * <p>A group's settings follow its offsets, so a group whose offsets are rejected keeps its own.
+ * Dead-letter settings are never copied, because a mirror has no user with whose permissions the
+ * broker could write.
+ */
 final class GroupSettingsSync {
   private static final int CONCURRENT_REQUESTS = 16;
 

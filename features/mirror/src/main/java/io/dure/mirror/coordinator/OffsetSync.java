@@ -32,6 +32,10 @@ import java.util.stream.Stream;
 /**
  * Sends the group offsets of a mirror's source to the group coordinators of this cluster, and then
  * copies the settings of the groups.
+ *
+ * <p>The source may omit denied groups from its list, so each pass first lists the offsets of this
+ * cluster, and requests the groups that have copies by name. An offset that must change but cannot
+ * be stored blocks a promotion.
  */
 final class OffsetSync {
   private static final int OFFSETS_PER_REQUEST = 200;

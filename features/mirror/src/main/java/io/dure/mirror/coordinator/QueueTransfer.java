@@ -20,6 +20,10 @@ import java.util.function.Predicate;
 /**
  * The state that the copy of a share-partition gets.
  *
+ * <p>A state is cut at the committed end of the copy, and for a {@code read_committed} group at the
+ * copy's last stable offset, because a failover aborts the later transactions. For a source other
+ * than Dure, it is built from the start offset and the source's topic ID, which dead letters name.
+ *
  * @param repeated an upper bound for the records that the source has completed and that this state
  *     delivers, apart from those that the next copy will complete
  */

@@ -27,7 +27,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Makes the readings that {@link Promotion} requests in one round. It decides nothing. */
+/**
+ * Makes the readings that {@link Promotion} requests in one round. It decides nothing.
+ *
+ * <p>The final check names every partition for every group, because a request for all offsets omits
+ * a partition whose first committed offset is still in an open transaction. This costs one entry
+ * per group and partition. ListTransactions cannot replace this: Kafka 2.8 lacks it, it silently
+ * omits denied transactional IDs, and it does not show which topics the offsets are for.
+ */
 final class SwitchReader {
 
   private final Round round;

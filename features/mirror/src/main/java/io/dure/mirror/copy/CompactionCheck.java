@@ -33,6 +33,8 @@ import java.util.function.Function;
  * One comparison of the settings of this broker's replicas with those of the source. A replica may
  * then compact the records that it had before the settings were read. The copied settings alone
  * would not do: they are older than the latest records.
+ *
+ * <p>The limit is not stored, so it is 0 after a restart.
  */
 final class CompactionCheck {
   private record Replica(PartitionId id, MirroredTopic topic, Compactable records) {}

@@ -25,6 +25,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /**
  * Fetches a mirror's partitions from one broker of the source, with one request in flight. The next
  * request is sent once the records are written, while they are being committed.
+ *
+ * <p>An incremental response confirms the partitions that it omits, but a throttled response
+ * confirms nothing. A fetch reserves up to 4 MiB, which only a single larger batch exceeds. A batch
+ * too large to receive is found by bisection, and its partition stops.
  */
 final class Fetcher {
   private static final int MIN_VERSION = 12;

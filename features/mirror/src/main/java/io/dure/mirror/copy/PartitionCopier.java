@@ -23,6 +23,22 @@ import org.slf4j.LoggerFactory;
 /**
  * Hosts the {@link PartitionCopy} of one partition in one leader epoch, and executes its steps one
  * at a time.
+ *
+ * <p>These rules concern tiered copies:
+ *
+ * <ul>
+ *   <li>Each deletion of the source causes a trim, even if it arrives with an append, which moves
+ *       only the local start.
+ *   <li>A new leader reads its last batch from the store if it has left the disk, or a source that
+ *       was restored from a snapshot would go unnoticed. The comparison is omitted once the store
+ *       has failed for 30 s, because no newer record would be copied.
+ *   <li>Only a compacted topic can have lost its last batch on the source. Otherwise the comparison
+ *       would be skipped while the source loads that batch.
+ *   <li>Earlier compaction is reported only while its offsets are on the disk. A replica that was
+ *       filled from the local start would otherwise report its remote records as compacted, and
+ *       block a promotion.
+ *   <li>A tiered copy is not compacted, because that would delete the remote records.
+ * </ul>
  */
 final class PartitionCopier implements StateSaver.Requester {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionCopier.class);

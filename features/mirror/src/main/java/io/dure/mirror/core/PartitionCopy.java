@@ -17,6 +17,18 @@ import java.util.Optional;
  *
  * <p>The core assumes that an {@link CopyStep.Append} succeeds. If any step fails, the host must
  * call {@link #onLog} before it requests another.
+ *
+ * <ul>
+ *   <li>Offsets above 2^43 are rejected, because covering them with empty batches would take too
+ *       long. A gap at the source's end is only reported, because a read from tiered storage that
+ *       is still loading looks the same.
+ *   <li>The checksum does not cover a batch's leader epoch, so a batch is copied only when the
+ *       source's metadata has reached its epoch. The partition waits instead of stopping, because a
+ *       former leader of Dure serves its successor's committed records.
+ *   <li>Deleted records are skipped only after a fetch at the source's start, because ListOffsets
+ *       does not verify the topic ID. The leader then aborts open transactions, whose markers may
+ *       be gone, and deletes all earlier records, so no key keeps an outdated value.
+ * </ul>
  */
 public final class PartitionCopy {
   private static final CopyStep IDLE = new CopyStep.Idle();

@@ -24,6 +24,9 @@ import java.util.stream.Stream;
  * Decides the next phase of a promotion or failover. Topics are promoted only if every reading of
  * {@link #FINAL_CHECK} is present and recent, each sealed partition equals the source's, and the
  * operator has accepted every difference. A failover needs only the seals.
+ *
+ * <p>A failover reports the findings of the last pass over the source. Another is added if that
+ * pass is missing or older than 30 s, or if this controller has not yet copied all group offsets.
  */
 public final class Promotion {
   /**

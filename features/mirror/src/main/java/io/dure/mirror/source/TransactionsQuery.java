@@ -26,6 +26,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * One search for open transactions that no coordinator of the source has. The leaders are queried
  * before and after the coordinators, because a transaction may end in between. Confined to the home
  * event loop.
+ *
+ * <p>Record timestamps are the producers', and a source silently omits denied transactional IDs, so
+ * neither alone proves that a transaction hangs.
  */
 final class TransactionsQuery {
   private static final int PARTITIONS_PER_REQUEST = 100;

@@ -11,6 +11,9 @@ import java.util.function.IntConsumer;
  * The partitions of a share session that had no records, and will signal when that may have
  * changed. Further fetches omit them, so an idle worker costs little however many partitions it
  * has. Confined to the event loop of the session's connection.
+ *
+ * <p>All partitions are visited every 45 s, after a pause between fetches, and by a fetch that
+ * waits for less than 200 ms.
  */
 final class QuietPartitions {
   /** A leader forgets a member that has not visited a partition for a minute. */

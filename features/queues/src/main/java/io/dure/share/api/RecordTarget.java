@@ -33,6 +33,12 @@ import java.util.Optional;
 /**
  * A share-partition as a client names it.
  *
+ * <p>The stored header lists up to 16 earlier IDs of the topic, by which a redrive recognizes the
+ * dead letters that were written there. Such a letter refers to this topic only below the end of
+ * the restore point or of the mirror's seal, because later offsets are used again. Only the last
+ * transfer's end is known. A lookup that does not find the ID under the letter's topic name
+ * searches the group's other topics, and returns the name that it has found.
+ *
  * @param topicId the ID that a dead letter states. A restored or mirrored topic has a new one, but
  *     the same records and the same state
  */

@@ -15,6 +15,9 @@ import java.util.stream.IntStream;
 /**
  * The records of a share-partition that are dead now. Only these can be redriven.
  *
+ * <p>A redrive also reopens records that are older than the known dead ones. It first looks the
+ * records up in the log, because compaction does not notify queues.
+ *
  * @param removed those of the requested offsets at which the log has no record
  */
 record DeadSet(SharePartition core, Set<Long> removed) {

@@ -10,6 +10,19 @@ import java.util.Optional;
 /**
  * The offset at which one reader of a share-partition cannot read the log now. It wakes the reader
  * when the records have been loaded. Confined to the partition's event loop.
+ *
+ * <ul>
+ *   <li>A fetch sets a remote record aside as if it were delayed, until it is loaded or for a
+ *       second. It keeps its place in key order. If the record was loaded before and has been
+ *       evicted, the fetch waits up to a second, or a slow worker would never receive it.
+ *   <li>A rescan waits up to a second, and then leaves the page to the next rescan. Turning away at
+ *       once could restart a long rescan forever. With key order it cannot continue.
+ *   <li>The dead letters that have been read are written. After a failure, the next attempt takes
+ *       the local ones.
+ * </ul>
+ *
+ * <p>A fetch or a rescan passes four obstacles one at a time, so a lost object costs only its own
+ * records. It then passes all remote records, so an outage causes few requests.
  */
 final class Obstacle {
   /** A reader may wait this long before it turns to later records. */

@@ -17,6 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * Admits the share-partitions of all event loops to the {@code queues} budget. The active ones have
  * equal parts of three quarters of it, and exceed them only while those are not used up.
  * Thread-safe.
+ *
+ * <p>Shelved records do not count toward a fair part, because they cannot be given back.
  */
 final class QueueMemory {
   /** The size of a {@link SharePartitionHost} with one waiting fetch, whether loaded or not. */

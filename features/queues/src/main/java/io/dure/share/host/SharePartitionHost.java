@@ -30,6 +30,12 @@ import java.util.function.Consumer;
  *   Loaded ── evicted with nothing to deliver ─▶ Parked ── new or due records, or a reset ─▶ Unloaded
  *   any ── idle, or another leader ─▶ Closed
  * </pre>
+ *
+ * <p>Only an empty group can be reset, so an idle leader checks its ownership when a member is new,
+ * after 3 s without a fetch, and once a minute.
+ *
+ * <p>A share-partition is unloaded a minute after its last fetch, or when it must take turns with
+ * others. This is safe, because all that it has revealed is stored.
  */
 final class SharePartitionHost implements StateLoader.Listener {
   /** The minimum delay of the timer, so that a busy share-partition does its checks in bulk. */

@@ -23,6 +23,10 @@ import java.util.function.Consumer;
 /**
  * Appends a mirror's batches to a partition that this node leads in an open epoch; see {@link
  * CopiedLogs}. Accessed only from the partition's event loop.
+ *
+ * <p>Local transaction markers for a read-only topic are acknowledged but not written, because they
+ * would take an offset and their records were rejected. The leader first confirms its epoch,
+ * because a later leader may already accept writes.
  */
 public final class MirrorAppends {
   private final ReplicaHost host;
