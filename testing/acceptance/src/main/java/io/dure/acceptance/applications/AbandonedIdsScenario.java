@@ -16,6 +16,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 /**
  * Registers more transactional IDs of a Flink job than a broker can hold, while the job is down. It
  * then recovers from its checkpoint, for which it commits transactions again whose IDs are evicted.
+ *
+ * <p>The broker has a heap of 256 MiB, and must accept 70,000 IDs. The job's counts must be exact,
+ * and a quiet producer must keep its ID.
  */
 public final class AbandonedIdsScenario implements Scenario {
   private static final int IDS = 70_000;

@@ -12,6 +12,10 @@ import org.apache.kafka.clients.admin.Admin;
 /**
  * Runs popular applications with their default settings behind a proxy. Each must continue while a
  * broker is offline, and lose no record.
+ *
+ * <p>The proxy stops for 3 s, a broker is killed, and all are restarted. Only Flink's transaction
+ * timeout is changed. Spring and Flink must copy every record exactly once, and the others at least
+ * once.
  */
 public final class RestartsScenario implements Scenario {
   private static final int PARTITIONS = 6;

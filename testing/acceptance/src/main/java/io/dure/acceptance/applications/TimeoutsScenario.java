@@ -8,7 +8,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 
-/** Lets one transaction of each application exceed its timeout, slightly or by far. */
+/**
+ * Lets one transaction of each application exceed its timeout, slightly or by far.
+ *
+ * <p>Spring and Flink must commit a transaction that is 1 s late. Spring and Streams must repeat
+ * one that was aborted for its timeout, and Flink must continue after it.
+ */
 public final class TimeoutsScenario implements Scenario {
   private static final int TIMEOUT_MS = 5_000;
   private static final int LATE_MS = 6_000;

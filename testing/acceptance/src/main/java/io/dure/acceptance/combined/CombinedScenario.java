@@ -22,6 +22,10 @@ import org.apache.kafka.common.TopicPartition;
  * Runs an exactly-once Streams application and a key-ordered queue on the tiered topics of a secure
  * cluster. The cluster is upgraded from the last release, loses a broker and fails over to a
  * standby, which is then restored from its backup. The commands are those of the manual.
+ *
+ * <p>Counts and joins must be exact in all three clusters. The queue may repeat a confirmed job
+ * only if it was completed after the time that the failover or the point states, and the last
+ * cluster must redrive all dead letters.
  */
 public final class CombinedScenario implements Scenario {
   private static final Duration TIMEOUT = SecureCluster.TIMEOUT;

@@ -25,7 +25,14 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.GroupState;
 
-/** Restarts and redeploys instances of {@link SupervisedApp} without waiting for their group. */
+/**
+ * Restarts and redeploys instances of {@link SupervisedApp} without waiting for their group.
+ *
+ * <p>The application runs with one thread, several threads and static members. After each shutdown,
+ * a supervisor must restart every instance exactly once. New topologies start right after a {@code
+ * kill -9} and after a {@code close()} that does not leave the group, and must continue at the
+ * group's offsets.
+ */
 public final class DeploymentScenario implements Scenario {
   private static final int THREADS = 5;
 

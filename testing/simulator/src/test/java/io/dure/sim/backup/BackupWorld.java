@@ -19,6 +19,52 @@ import java.util.function.Supplier;
  * One run with two clusters. In the first, the applications run during the faults, and every
  * restore point is checked. The second is restored from one of these points during faults of its
  * own, and the applications then finish there.
+ *
+ * <p>An exactly-once application repartitions and counts keys, and another copies records at least
+ * once. Other topics are created, expanded, excluded, deleted and purged. Some have {@code
+ * retention.bytes}, with or without tiering, and records whose sizes differ a thousandfold.
+ * Requests to the store fail, stall, lose their responses or take effect late. In most runs, each
+ * request also takes a time that grows with its size, so the requests of concurrent tasks
+ * interleave.
+ *
+ * <ul>
+ *   <li>A point is stored: The point has the committed records and whole transactions. Its outputs
+ *       and state match its group offsets.
+ *   <li>A chunk is stored or deleted, or a remote range changes: Every offset of a point or a range
+ *       is readable. A chunk can therefore be replaced, but not lost.
+ *   <li>The status is read: It reports only the offsets of lost objects as damage, and only lost
+ *       points as missing.
+ *   <li>A log start offset moves: The newest batches that add up to {@code retention.bytes} remain,
+ *       in tiered and untiered topics alike. Every measured size is exact.
+ *   <li>After the faults: A new point is stored. Expired objects, purged topics, pins and memory
+ *       are released. Records that compaction, retention or DeleteRecords have removed leave the
+ *       store.
+ *   <li>A random point is restored into a new cluster with faults: No topic is available early,
+ *       offsets are equal, and the applications finish with exact counts.
+ * </ul>
+ *
+ * <p>Some runs also restore one topic beside the live one, or have these events:
+ *
+ * <ul>
+ *   <li>The store rejects deletions for a time: Points continue, and the expiry catches up.
+ *   <li>An object is lost, truncated or altered: The status reports it. After it is put back,
+ *       uploaded again or accepted, all other records are readable, and the damage leaves the
+ *       status.
+ *   <li>The store is unmounted, or chunks and points are absent, for a millisecond or for many
+ *       intervals: No record is lost, no second backup begins, and the status recovers without an
+ *       operator.
+ *   <li>A copy of the cluster stores its claim: No further point is stored until {@code
+ *       --take-over}.
+ *   <li>The cluster begins at an earlier {@code dure.version}, and may be finalized: Until then,
+ *       the metadata has nothing that the earlier release cannot read.
+ * </ul>
+ *
+ * <p>One cluster in ten has damaged and stalled disks, long network partitions, and the invariants
+ * of {@code nodes}. Scripted tests cover unclean elections, copied clusters and the limit of the
+ * commit hold.
+ *
+ * <p>The level omits S3, ACLs, quotas, restores across gaps, group membership, fetch requests,
+ * queue deliveries and clock skew.
  */
 final class BackupWorld {
   /** Few points are completed while nodes fail, so for this long only the backup has faults. */

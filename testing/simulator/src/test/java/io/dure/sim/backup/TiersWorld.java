@@ -24,6 +24,25 @@ import java.util.stream.Stream;
 /**
  * One run with tiered topics, which are written and read during the faults. Afterward their records
  * must leave all disks, and be readable when the restore points that had them have expired.
+ *
+ * <p>The level {@code tiers} has the store, events and checks of {@link BackupWorld}. Transactions
+ * abort, and records are deleted and expire by time and size. Every record within retention must
+ * stay readable and be found by time, also with {@code read_committed}. In a quarter of the runs, a
+ * quiet partition has enough small chunks to be merged. A run can also have one of these events:
+ *
+ * <ul>
+ *   <li>{@code backup.url} changes to an empty location, to a moved backup with or without an
+ *       alias, or to a copy that was made while the cluster ran: All records are readable after the
+ *       old location is given up, which happens as soon as the status no longer lists it.
+ *   <li>The store corrupts some uploads: No range comes to depend on them.
+ *   <li>A partition loses its only disk: It keeps its remote records, and new records follow them.
+ *   <li>A topic is restored from the oldest point: The copy has the point's records, and its
+ *       history is copied.
+ *   <li>Another cluster restores a topic, while the source deletes records and expires their
+ *       chunks: Each record is readable, or within a gap that the status reports.
+ * </ul>
+ *
+ * <p>The statistics of a run count each kind of event.
  */
 final class TiersWorld {
   /** Few records leave the disks while nodes fail, so for this long only the backup has faults. */

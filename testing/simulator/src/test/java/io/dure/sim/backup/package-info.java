@@ -1,4 +1,6 @@
-/** The simulation of backups and restores; see docs/contribute/simulator.md. */
+/**
+ * The simulation of backups and restores. Start with {@code BackupWorld} and {@code TiersWorld}.
+ */
 @NullMarked
 package io.dure.sim.backup;
 

@@ -18,6 +18,32 @@ import java.util.Optional;
  * <p>The group must converge after a period of many faults, and then after each of some single
  * faults, because one rebalance hides that an earlier change has caused none. Finally, the
  * application shuts itself down under a supervisor, and is deployed with another topology.
+ *
+ * <p>Up to five processes run one to three threads that follow the rules of Kafka's client. They
+ * stop, restart and are killed, also as static members with another process ID, and threads freeze
+ * until they are fenced. Messages are lost, and commits arrive late, also in transactions. Source
+ * topics are deleted, recreated and expanded, internal topics appear late, and the settings for
+ * standbys change. The coordinator can fail after any record of a decision.
+ *
+ * <p>These invariants are checked:
+ *
+ * <ul>
+ *   <li>Always: No task has two active owners, and no process has a task twice, in the coordinator
+ *       or in the threads that are still members.
+ *   <li>Always: An earlier owner never overwrites the offset of a later one, and the commit of a
+ *       continuing owner succeeds.
+ *   <li>Always: A member whose heartbeats are at most 4 s late is not removed, and a task that only
+ *       changes its role stays open.
+ *   <li>Always: A member has the group's topology, which is replaced only in an empty group.
+ *   <li>After a request to shut down: Every member of that moment receives it. A thread that starts
+ *       after the request is confirmed does not.
+ *   <li>Periodically: A replay of the log equals the live state.
+ *   <li>Within 60 s after the faults: The group is {@code Stable}. Every task is active once and
+ *       has its standbys, in different zones if configured. Every member has the right endpoints.
+ * </ul>
+ *
+ * <p>The simulation omits the request handlers, memory limits, the deletion of the group and
+ * changes of its type. Requests are lost but not delayed, except for commits.
  */
 public final class StreamsSimulation {
   private static final int STEPS = 500;

@@ -21,6 +21,21 @@ import java.util.function.Supplier;
  * One run with nodes, disks, streams, and producers and consumers of several topics. After a phase
  * with faults, all faults end, and the cluster must make progress and converge. All replicas of a
  * node are checked after every turn of each of its event loops.
+ *
+ * <p>The next disk is damaged only after the previous broker has all committed records again. A
+ * truncated file looks like a torn write, so it is injected only while the other brokers have all
+ * committed records and the log has no uncommitted ones. A batch whose length and content are both
+ * corrupt looks the same, and is not injected. Nor is damage that startup misses in a log with
+ * {@code durability=replicated} and uncommitted records, because it can require an operator.
+ *
+ * <p>Topics with {@code durability=replicated} must lose nothing while one machine at a time loses
+ * power. When all do, these topics may lose only records that no replica had flushed, and must
+ * elect leaders without an operator.
+ *
+ * <p>Some runs end by destroying most replicas of a partition, or most voters. A simulated operator
+ * then follows Failures, with repeated and interrupted steps. Every partition must have a leader
+ * within 20 s. Records may be lost only if too few complete replicas remained and the most advanced
+ * one lacked them.
  */
 final class NodeWorld {
   static final long FAULT_PHASE_MS = Switches.ALWAYS_RECOVER ? 300 : 6_000;
