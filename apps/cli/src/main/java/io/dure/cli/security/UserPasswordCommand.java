@@ -130,7 +130,10 @@ final class UserPasswordCommand implements Callable<Integer> {
     try {
       store.store(users, login.password());
     } catch (ExecutionException | KafkaException failure) {
-      Throwable cause = failure instanceof ExecutionException ? failure.getCause() : failure;
+      Throwable cause =
+          failure instanceof ExecutionException && failure.getCause() != null
+              ? failure.getCause()
+              : failure;
       if (cause instanceof RetriableException || failure.getCause() instanceof IOException) {
         String where =
             files

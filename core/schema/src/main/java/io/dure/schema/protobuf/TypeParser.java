@@ -5,7 +5,6 @@ import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Label;
-import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import java.math.BigInteger;
@@ -162,7 +161,7 @@ final class TypeParser {
 
   private static void setType(FieldDescriptorProto.Builder field, String type) {
     if (SCALAR.matcher(type).matches()) {
-      field.setType(Type.valueOf("TYPE_" + type.toUpperCase(Locale.ROOT)));
+      field.setType(FieldDescriptorProto.Type.valueOf("TYPE_" + type.toUpperCase(Locale.ROOT)));
     } else {
       field.setTypeName(type);
     }
@@ -176,7 +175,7 @@ final class TypeParser {
       in.expect("=");
       if (in.isAtString()) {
         ByteString value = in.string();
-        boolean isBytes = field.getType() == Type.TYPE_BYTES;
+        boolean isBytes = field.getType() == FieldDescriptorProto.Type.TYPE_BYTES;
         field.setDefaultValue(isBytes ? TextFormat.escapeBytes(value) : value.toStringUtf8());
       } else {
         String sign = in.accept("-") && !in.isAt("nan") ? "-" : "";

@@ -77,9 +77,9 @@ final class GeneratedProto {
             message("." + name, 0),
             enumeration("." + name),
             message("." + name, 0),
-            ++extensions,
-            ++extensions,
-            ++extensions);
+            extensions + 1,
+            extensions + 2,
+            extensions + 3);
   }
 
   private String message(String scope, int depth) {
@@ -116,7 +116,10 @@ final class GeneratedProto {
       case 5 -> field((isProto3 ? "" : "required ") + pick(types), options());
       case 6 -> field("repeated " + pick(types), options());
       case 7 -> enumeration(scope);
-      case 8 -> "reserved %d, %d to %d; reserved 'r%1$d';".formatted(++count, ++count, ++count);
+      case 8 -> {
+        count += 3;
+        yield "reserved %d, %d to %d; reserved 'r%1$d';".formatted(count - 2, count - 1, count);
+      }
       case 9 ->
           "extend google.protobuf.EnumOptions { optional %s x%d = %d; }"
               .formatted(pick(KEYS), ++count, ++extensions);
