@@ -43,7 +43,7 @@ public final class RegistryGateway implements AutoCloseable {
   /** JSON's escape sequences can triple the size of a schema. */
   private static final int MAX_BODY_BYTES = 4 * RegistrySchema.MAX_BYTES;
 
-  private static final long MAX_WAIT_MS = 10_000;
+  private static final long MAX_WAIT_MS = 20_000;
 
   private final HttpListener listener;
   private final OriginCheck names;

@@ -24,8 +24,9 @@ final class RequestThreads implements Executor, AutoCloseable {
 
   /**
    * A client that has kept its thread waiting for this long is evicted if others need its place.
+   * The time includes its TLS handshake, which takes seconds if all threads share a slow processor.
    */
-  private static final long STALLED_MS = 2_000;
+  private static final long STALLED_MS = 10_000;
 
   private final Semaphore turns = new Semaphore(MAX_WAITING, true);
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();

@@ -30,7 +30,7 @@ final class RegistryLoads implements Callable<Integer> {
   private static final String AUTHORIZER =
       "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
   private static final int NODES = 3;
-  private static final int WRITERS = 8;
+  private static final int WRITERS = 16;
   private static final int WARM_LOOKUPS = 3_000;
   private static final int LOOKUPS = 2_000;
 
