@@ -18,6 +18,7 @@ enum Release {
       "0.5.0",
       "a third replica for existing topics that have two, unless they set min.insync.replicas or are assigned manually",
       "the rule that one of two replicas continues alone only if its topic sets min.insync.replicas=1, also for existing topics",
+      "teams",
       "passwords that overlap during a rotation",
       "retention that counts a restored record as no older than its restore",
       "retention that does not count the time during which a topic was deleted",
