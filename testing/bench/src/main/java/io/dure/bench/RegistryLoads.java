@@ -126,7 +126,9 @@ final class RegistryLoads implements Callable<Integer> {
     Callable<Integer> writer =
         () -> {
           try (var connection = connect(1)) {
-            for (int next; (next = registered.incrementAndGet()) <= size; ) {
+            for (int next = registered.incrementAndGet();
+                next <= size;
+                next = registered.incrementAndGet()) {
               register(connection, next);
             }
           }

@@ -16,7 +16,6 @@ import io.dure.text.Json;
 import io.dure.text.JsonWriter;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -102,10 +101,10 @@ final class SchemaRoutes {
     }
     var first = new ListSchemas(prefix, latestOnly, call.deleted(), detail, Optional.empty());
     return Stream.iterate(
-            call.read(first, Page.class),
-            Objects::nonNull,
-            page -> page.next().map(it -> call.read(first.after(it), Page.class)).orElse(null))
-        .flatMap(page -> page.entries().stream());
+            Optional.of(call.read(first, Page.class)),
+            Optional::isPresent,
+            page -> page.flatMap(Page::next).map(it -> call.read(first.after(it), Page.class)))
+        .flatMap(page -> page.orElseThrow().entries().stream());
   }
 
   static Stream<Integer> versions(RegistryCall call) {
