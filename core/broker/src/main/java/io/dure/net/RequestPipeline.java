@@ -21,6 +21,11 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * The in-flight requests of a client connection. Sends responses in request order, regardless of
  * the order in which handlers complete them. Only consecutive produce requests, or consecutive
  * offset commits, are processed concurrently. Confined to the connection's event loop.
+ *
+ * <p>While a commit waits for a starting broker, the connection starts no other request, which
+ * could overtake it. A waiting fetch completes early when another request arrives, so that a
+ * closing consumer is not delayed. This is rate-limited, because each response triggers another
+ * fetch, and a client that repeats a request would enter a busy loop.
  */
 final class RequestPipeline {
   private final InetSocketAddress remote;

@@ -23,6 +23,10 @@ import java.util.stream.Stream;
  * Authenticates HTTP requests by session cookie, by user name and password (HTTP Basic, for
  * programs), by bearer token, or by client certificate. Serves {@code /api/login} and {@code
  * /api/logout}.
+ *
+ * <p>At most two passwords are verified concurrently. The cookie's name includes the port, because
+ * browsers share cookies between ports. With public URLs the cookie has no path, so the browser
+ * limits it to {@code PREFIX/api}, whether or not the proxy shows the prefix to the broker.
  */
 public final class HttpLogin {
   /** The value of {@link OriginCheck#OUR_HEADER} when the requesting page has no user activity. */

@@ -6,7 +6,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/** Writes a response so that the client can read it, even if its request body was not read. */
+/**
+ * Writes a response so that the client can read it, even if its request body was not read.
+ *
+ * <p>After a rejection it discards up to 64 MiB of body, because closing a socket with unread bytes
+ * would reset the connection.
+ */
 final class HttpReply {
   /** A client that sends more than this after a rejection is disconnected. */
   static final long MAX_DISCARDED_BYTES = 64L << 20;

@@ -22,6 +22,22 @@ import picocli.CommandLine.Option;
 /**
  * Compares a cluster that has a backup in a directory with one that has none. The latter is also
  * the target of the restores and mirrors.
+ *
+ * <p>{@code ./dev bench backup} alternates between two clusters of three brokers. One has a backup
+ * in a directory on the same disk, and takes a restore point every two seconds, also while it is
+ * idle. {@code --what} selects the parts, and {@code --flame-graphs DIR} profiles the brokers in
+ * the last turn of each.
+ *
+ * <ul>
+ *   <li>{@code cpu}: The brokers' CPU time per GiB of pre-encoded requests, until a point has all
+ *       of the records.
+ *   <li>{@code restore}: A restore and a mirror without a rate limit copy that topic to the other
+ *       cluster. The time runs from the creation of the topic until clients see all end offsets.
+ *       The mirror's source shares the machine.
+ *   <li>{@code latency}: The latency of acknowledgements at a fixed rate of requests.
+ *   <li>{@code hold}: The time for which points hold the commits of four transactional producers,
+ *       with 6 and with 1,000 partitions.
+ * </ul>
  */
 @Command(
     name = "backup",

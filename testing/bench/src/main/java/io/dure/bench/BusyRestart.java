@@ -10,7 +10,13 @@ import java.util.Optional;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 
-/** Restarts a single broker right after all its partitions have received small batches. */
+/**
+ * Restarts a single broker right after all its partitions have received small batches.
+ *
+ * <p>It has 400 or 4,000 partitions, and receives batches of 170 bytes, and then SIGTERM or {@code
+ * kill -9}. The figures are the time to stop, the time from the launch until each partition has
+ * acknowledged a record, and the longest turn of an event loop.
+ */
 record BusyRestart(Cluster cluster, String topic, int partitions) {
   /** One record of 100 bytes makes a batch of 170. */
   private static final Shape BATCH = new Shape(1, 100);

@@ -11,6 +11,16 @@ import org.HdrHistogram.Histogram;
  * topic. Turns with and without the consumer alternate, because a disk may also stall without it,
  * and only the longer of two measurements would then be likely to include a stall.
  *
+ * <p>The {@code backlog} workload writes {@code --backlog-mib} (10,240 by default) to one topic,
+ * which needs that much disk space for each replica. A producer then sends pre-encoded requests to
+ * another topic at a fixed rate, on 24 connections: first 5,000 single records of 1 KB per second,
+ * then 50 MB/s in batches of 16 KB. Latency is measured from the scheduled send time.
+ *
+ * <p>At each rate, the producer runs alone for {@code --seconds}, repeatedly until the brokers are
+ * warm. After Dure's tail cache has expired, the driver evicts the brokers' files from the page
+ * cache, and the producer runs again until one consumer has read the backlog. {@code % read from
+ * disk} confirms the eviction. The host of a virtual machine may still cache the data.
+ *
  * @param seconds the duration of a turn
  * @param awaitWarm whether the producer first runs until the brokers are warm
  */

@@ -14,7 +14,34 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Measures backups and tiered topics in a store that has the latency and bandwidth of S3. */
+/**
+ * Measures backups and tiered topics in a store that has the latency and bandwidth of S3.
+ *
+ * <ul>
+ *   <li>{@code read} ({@code --read-mib}, {@code --warm}, {@code --runs}) has two partitions on one
+ *       broker. They have no followers, which take no part in a read. The run fails unless the
+ *       consumer receives all records.
+ *   <li>{@code latency} (also {@code --rate}) is prepared like {@code read}. A producer then sends
+ *       single records to another topic: alone, beside the consumer of remote records, and beside
+ *       that consumer with a limit of 30 MiB/s. It runs only when selected. The run fails unless
+ *       all records are acknowledged.
+ *   <li>In {@code quiet} ({@code --partitions}, {@code --points}), the source runs without the
+ *       optimizing compiler and writes its backup to a directory, which is then copied into the
+ *       store. {@code --prepared DIR} keeps that backup for later runs; delete it when the stored
+ *       objects change. The run fails unless a consumer receives one record for each partition and
+ *       point.
+ *   <li>In {@code history} ({@code --history-mib}, {@code --local-mib}), the source writes one
+ *       replica, and adds the followers after the history has left its disks. The run fails unless
+ *       the first, middle and last record of each partition equal the source's.
+ *   <li>In {@code idle} ({@code --partitions}, {@code --idle-points}, {@code --interval-ms}), the
+ *       brokers run without the optimizing compiler. The same topic is counted before and after it
+ *       becomes tiered. The run fails unless all records leave the disks.
+ * </ul>
+ *
+ * <p>In {@code read}, {@code % from the store} and {@code % from the disk} show whether a cache has
+ * served the records. If {@code idle} reports fewer sweeps than points, the machine was too slow
+ * for {@code --interval-ms}.
+ */
 @Command(
     name = "store",
     mixinStandardHelpOptions = true,

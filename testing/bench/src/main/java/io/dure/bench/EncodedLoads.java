@@ -11,6 +11,28 @@ import org.apache.kafka.common.Node;
  * Loads that saturate the brokers instead of the client, because one thread sends pre-encoded
  * requests. A load fails on any error code, and unless the topic's end offsets have advanced by the
  * number of acknowledged records.
+ *
+ * <ul>
+ *   <li>small requests ({@code load --what encoded-small}): One record of 100 bytes per request. 16
+ *       connections per broker, with one request in flight each.
+ *   <li>produce ({@code load --what encoded-produce}): Batches of 15 records of 1 KB. A request has
+ *       one batch for each partition that the broker leads. 4 connections per broker, with 5
+ *       requests in flight each.
+ *   <li>produce with a tail reader ({@code load --what encoded-tail}): The same, while one
+ *       connection per broker fetches at the end of the log. The turn ends when all records have
+ *       been read.
+ *   <li>fetch ({@code load --what encoded-fetch}): One connection per partition repeatedly reads a
+ *       cached topic from the beginning, 1 MiB at a time. The client's copy from the socket is a
+ *       large part of the cost.
+ * </ul>
+ *
+ * <p>The {@code compressed} workload is {@code produce} with batches of 50 records of 1 KB. The
+ * values are JSON text with random numbers, and the batches are compressed as by the Java producer
+ * at its default levels. Both systems decompress and validate each batch on its leader. Rates, CPU
+ * times and {@code --mib} refer to the size of the values before compression.
+ *
+ * <p>A produce turn ends after {@code --seconds}, or when all replicas together have received
+ * {@code --mib} (2,048 by default).
  */
 final class EncodedLoads {
   static final String MIB_PER_SECOND = "MiB/s";

@@ -24,6 +24,8 @@ import org.apache.kafka.common.requests.RequestHeader;
 /**
  * Measures the time until every partition of a new topic has acknowledged a record, with one
  * request per leader. A Java producer needs more CPU time for this than the brokers do.
+ *
+ * <p>The same is then measured from the launch, after {@code kill -9} of all brokers.
  */
 record FirstWrites(Cluster cluster, String topic, int partitions) {
   private static final short METADATA_VERSION = 12;

@@ -19,6 +19,9 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Connections keep large requests in flight to the partitions that broker 1 leads, while other
  * clients send one small record or offset commit at a time.
+ *
+ * <p>There are 3 or 30 connections, each with five requests of 1 MB. The workload is intended for
+ * {@code --volume cgroup}.
  */
 record Flood(Cluster cluster, String topic, int connections) {
   private static final int PARTITIONS = 20;

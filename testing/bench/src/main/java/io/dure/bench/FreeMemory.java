@@ -19,6 +19,10 @@ import java.nio.file.Path;
  * program that touches it waits up to 2 s per GiB, which would penalize a random turn. Returning
  * the memory can stall the disk for 100 ms at a time, so this is used only for workloads that fill
  * the page cache.
+ *
+ * <p>The driver touches memory before each turn of {@code produce}. For {@code encoded} and {@code
+ * compressed}, it keeps three times {@code --mib} of free memory in the machine by holding one page
+ * in every 512 KiB.
  */
 final class FreeMemory {
   private static final long MAX_BYTES = 3L << 29;

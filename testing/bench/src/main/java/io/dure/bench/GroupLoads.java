@@ -12,6 +12,25 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 /**
  * Measures a default producer of 1 KB records together with the consumer groups that read them.
  *
+ * <p>In the {@code readers} workload, a default producer writes 1 KB records to six partitions at
+ * full speed. Each group has one Java consumer with default settings, which has joined before the
+ * turn starts. A turn fails unless each group receives exactly the expected number of records.
+ *
+ * <ul>
+ *   <li>burst: The producer writes for {@code --seconds}. One group then reads the records, and
+ *       afterward a second one. Each step has its own rate and CPU time.
+ *   <li>at the tail: One or three groups read while the producer writes.
+ *   <li>10 s behind: The producer writes 10 s longer. The groups read each record 10 s after it was
+ *       sent, and catch up when the producer stops.
+ *   <li>catching up from the disk: The groups read {@code --mib} of another topic, which has left
+ *       all caches. The producer writes until they have finished.
+ * </ul>
+ *
+ * <p>Except for the burst, the CPU time is divided by the sum of the bytes that the producer has
+ * written and all groups have read. It never includes the JIT compilers, which each turn's new
+ * topic and groups keep busy for many turns. {@code % read from disk} relates the brokers' device
+ * reads to the bytes of one group.
+ *
  * @param topic the producer's topic, which also makes the names of the groups unique
  * @param seconds how long the producer writes
  */

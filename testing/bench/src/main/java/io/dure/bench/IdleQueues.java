@@ -16,6 +16,9 @@ import org.apache.kafka.common.Node;
 
 /**
  * Measures brokers whose share groups each have one waiting worker on a topic without new records.
+ *
+ * <p>There are 100 groups and 100 partitions, on one broker. With {@code --heap 256m}, they do not
+ * all fit into Dure's memory at once.
  */
 final class IdleQueues {
   static final int GROUPS = 100;

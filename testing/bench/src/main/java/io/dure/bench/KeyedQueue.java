@@ -17,6 +17,10 @@ import org.apache.kafka.common.TopicPartition;
  * Compares a share group with one ordinary consumer on one partition whose records take time to
  * process. Dure's group has {@code share.ordering=key}. Apache Kafka has no such setting, so its
  * group is unordered.
+ *
+ * <p>The partition has 1,000 random keys, and each record takes 10 ms of sleep. The 32 share
+ * consumers have {@code share.acquire.mode=record_limit} and {@code max.poll.records=10}. On Dure,
+ * the run fails if a record starts before its predecessor is done.
  */
 final class KeyedQueue {
   private static final String TOPIC = "keyed";

@@ -14,7 +14,29 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Measures brokers that hold much data, with cold caches and a small heap. */
+/**
+ * Measures brokers that hold much data, with cold caches and a small heap.
+ *
+ * <p>{@code LoopAgent} attaches to the started broker, and instruments {@code EventLoop}, {@code
+ * OpenFile} and {@code FileDisk}. The run prints the most frequent stacks of long turns, index
+ * reads and frees. {@code --flame-graphs DIR} profiles all parts except {@code restart} and {@code
+ * failover}.
+ *
+ * <ul>
+ *   <li>{@code longest turn CPU ms}: The thread's CPU time between the starts of two turns, without
+ *       the agent's own work.
+ *   <li>{@code index reads on loops}: Reads of an index file during which the thread's {@code
+ *       read_bytes} in {@code /proc} grew.
+ *   <li>{@code frees on loops}: Deletions, replacements and truncations of segments and indexes,
+ *       and closes of deleted ones. Linked files count too.
+ *   <li>{@code MiB read on loops}: All {@code read_bytes} of the event loops, including the
+ *       readahead that they start.
+ *   <li>{@code written MiB}: The process's {@code write_bytes}, including temporary files that
+ *       never reach the device.
+ *   <li>{@code extra space MiB}: The peak growth of the partition's files, including deleted ones
+ *       that are open, sampled about ten times a second.
+ * </ul>
+ */
 @Command(
     name = "large",
     mixinStandardHelpOptions = true,

@@ -12,6 +12,10 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 /**
  * Measures how evenly Dure's event loops share a full load. The busiest loop limits the gain from
  * more cores, and its share can be measured on a machine that has few.
+ *
+ * <p>The figure is the CPU time of the busiest loop, relative to the mean of its broker, while 32
+ * producers write to 96 partitions. It is also given without the CPU time that each loop uses when
+ * idle.
  */
 record LoopBalance(Cluster cluster, String topic) {
   private static final int PARTITIONS = 96;

@@ -27,6 +27,22 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Measures the disk and the loopback interface without a broker. Each probe stops after a second or
  * 1 GiB.
+ *
+ * <p>Before the produce turns and {@code keys}, the driver measures the machine without a broker
+ * and prints the medians in a second table:
+ *
+ * <ul>
+ *   <li>direct writes of 192 KiB, each followed by {@code fdatasync}, that overwrite one file, as a
+ *       journal does;
+ *   <li>direct writes of 1 MiB, each followed by {@code fdatasync}, that append to a new file, as a
+ *       log does;
+ *   <li>256 MiB through the page cache, followed by {@code fdatasync}, as Kafka writes;
+ *   <li>direct writes of 44 KiB to six files at once, as the logs of a default producer do (the
+ *       figures are those of one file);
+ *   <li>overwrites of 4 KiB while all cores are busy, which show whether the host pauses the
+ *       machine;
+ *   <li>one loopback TCP connection, with the CPU time of the receiving thread.
+ * </ul>
  */
 final class MachineFloor {
   private static final String OVERWRITE = "direct write and fdatasync, 192 KiB, overwriting";

@@ -11,7 +11,14 @@ import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** Measures the cost of a topic with many partitions. */
+/**
+ * Measures the cost of a topic with many partitions.
+ *
+ * <p>A failover is measured until all partitions have a leader, except with {@code --tls}, and
+ * until each has accepted a record. The workload {@code rest} measures the live heap, CPU usage and
+ * failover of 10,000 idle partitions with one record each, after their files are closed. It takes
+ * ten minutes.
+ */
 final class ManyPartitions {
   private static final int TIMEOUT_MS = 600_000;
   private static final int PRODUCERS = 50;

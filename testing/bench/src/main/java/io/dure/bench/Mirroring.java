@@ -15,7 +15,15 @@ import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Compares a mirror with MirrorMaker 2, between the same two brokers. */
+/**
+ * Compares a mirror with MirrorMaker 2, between the same two brokers.
+ *
+ * <p>The source is Apache Kafka, the target is Dure, and {@code mirrormaker/pom.xml} specifies the
+ * release of MirrorMaker 2. Each copier has its own topic, and is suspended while a backlog is
+ * written to it. The run fails unless every record of a backlog arrives once and in order. It warms
+ * up for a fixed number of turns and reports the compilers' share of the CPU time. It needs 12 GiB
+ * of disk space, and stops after {@code --timeout} seconds.
+ */
 @Command(
     name = "mirror",
     mixinStandardHelpOptions = true,

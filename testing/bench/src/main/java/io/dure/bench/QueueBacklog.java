@@ -9,7 +9,13 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** Measures how fast share consumers drain a backlog of small records. */
+/**
+ * Measures how fast share consumers drain a backlog of small records.
+ *
+ * <p>Six consumers read 100-byte records from 12 partitions, with {@code fetch.max.bytes} of 128
+ * KiB and with default settings. Each turn uses a new group, starts when all consumers have joined,
+ * and ends early when a quarter of the 3,000,000 records is left.
+ */
 final class QueueBacklog {
   static final int PARTITIONS = 12;
   static final int CONSUMERS = 6;

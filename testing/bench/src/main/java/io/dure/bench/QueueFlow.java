@@ -16,6 +16,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 /**
  * Measures share consumers that keep up with a producer at a fixed rate. All clients have default
  * settings, and the brokers' CPU time includes the writes.
+ *
+ * <p>The rate is 20,000 records per second. The measurement starts when the consumers have caught
+ * up, and includes the time from the scheduled send to {@code poll}.
  */
 final class QueueFlow {
   static final int RECORDS_PER_SECOND = 20_000;

@@ -19,7 +19,15 @@ import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Measures the schema registry of three brokers. Each subject has one Avro schema of 10 fields. */
+/**
+ * Measures the schema registry of three brokers. Each subject has one Avro schema of 10 fields.
+ *
+ * <p>{@code ./dev bench registry} registers 100 and then 20,000 schemas on three brokers. At each
+ * size, it measures lookups of random IDs through each broker, 1,000 clients that connect to one
+ * broker at once, and the time from {@code kill -9} of the registry's leader until another broker
+ * responds. Its clients never retry, so any failed request fails the run. With {@code --password},
+ * each request is authenticated and authorized.
+ */
 @Command(
     name = "registry",
     mixinStandardHelpOptions = true,

@@ -17,6 +17,11 @@ import org.apache.kafka.common.record.internal.CompressionType;
 /**
  * The measurements of {@link Compare}, with the values of its options.
  *
+ * <p>The workload {@code catch-up} measures the time until all replicas are in sync after a broker
+ * was offline for {@code --seconds}, while a producer with distinct keys writes at full speed.
+ * {@code rolling} measures the longest latency of a default producer with five records per second
+ * and partition, while each broker is restarted as in the upgrade guide.
+ *
  * @param turn the number of the current turn, which makes the names of topics and groups unique
  * @param floor the latest measurements of the machine
  */

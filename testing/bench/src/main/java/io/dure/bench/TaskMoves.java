@@ -19,6 +19,30 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  * Measures the time until the tasks of a streams group are processed by their new owner, after an
  * instance joins and after one is killed. A record's key is its partition, which identifies the
  * task, and its value is the time of sending.
+ *
+ * <p>The {@code streams} workload runs an application with {@code group.protocol=streams} that
+ * counts records in a RocksDB store. It has six tasks, and each receives 20 records per second. An
+ * instance is a process with one thread. The brokers, the group and the application have their
+ * default settings, so there are no standbys and the guarantee is {@code at_least_once}. With
+ * {@code exactly_once_v2}, the open transaction of a killed instance would add its timeout on both
+ * systems.
+ *
+ * <p>Each instance first runs the same topology in a group of its own, so the figures exclude the
+ * JVM's startup and class loading. One instance then processes all tasks, a second one joins, and
+ * the first is killed with {@code kill -9}. A random pause of one to six seconds precedes each
+ * event, so that it has no fixed place between two heartbeats.
+ *
+ * <ul>
+ *   <li>{@code join ms} runs from the call of {@code KafkaStreams.start} until the new instance has
+ *       processed, for each of three tasks, a record that was sent after the call.
+ *   <li>{@code join pause ms} runs from a task's last record in the first instance until its first
+ *       record in the new instance. The figure is the longest of the three pauses.
+ *   <li>{@code kill ms} runs from the signal until the second instance has processed, for each of
+ *       the other three tasks, a record that was sent after the signal.
+ * </ul>
+ *
+ * <p>Both times include restoring the stores. A turn fails if the new instance had processed one of
+ * these tasks before, or if the first instance continues to process a task that has moved.
  */
 record TaskMoves(Cluster cluster, String topic) {
   private static final int TASKS = 6;

@@ -14,7 +14,14 @@ import org.apache.kafka.common.Node;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Measures a tiered topic whose history is in SeaweedFS, on the same machine. */
+/**
+ * Measures a tiered topic whose history is in SeaweedFS, on the same machine.
+ *
+ * <p>{@code ./dev bench tiered} starts SeaweedFS and three brokers, and writes a topic with six
+ * partitions and segments of 8 MiB. It measures the time from the launch of a fourth broker until
+ * that has four replicas in sync and none moves. Each turn has new clusters, and the one without
+ * tiering needs 20 GiB of disk.
+ */
 @Command(
     name = "tiered",
     mixinStandardHelpOptions = true,

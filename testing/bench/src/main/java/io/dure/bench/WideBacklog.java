@@ -8,7 +8,13 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
-/** A default consumer reads 2 MiB from each of many partitions, in batches of 1 KB. */
+/**
+ * A default consumer reads 2 MiB from each of many partitions, in batches of 1 KB.
+ *
+ * <p>It reads 80 or 800 partitions, from the disk and then from memory. The figures are the bytes
+ * that the brokers read from the device and through system calls, including {@code sendfile}, per
+ * byte returned.
+ */
 record WideBacklog(Cluster cluster, int partitions) {
   private static final Shape BATCH = new Shape(1, 950);
   private static final int BATCHES = 2_048;

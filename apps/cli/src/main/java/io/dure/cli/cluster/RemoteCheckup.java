@@ -15,7 +15,12 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
-/** Chooses a broker that can run the checkup, and requests it. */
+/**
+ * Chooses a broker that can run the checkup, and requests it.
+ *
+ * <p>A broker that knows no controller is used only if none does, because an isolated broker would
+ * report an outage of the whole cluster.
+ */
 record RemoteCheckup(Sender sender) {
   /** The number of brokers that may fail, because each of them can cost a timeout. */
   private static final int MAX_FAILURES = 3;

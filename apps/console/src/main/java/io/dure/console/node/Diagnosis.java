@@ -43,6 +43,10 @@ import java.util.stream.Collectors;
 /**
  * Derives the findings for one user from a {@link Survey}. It sends no requests. A part that the
  * survey lacks is a finding too.
+ *
+ * <p>Without a controller, no broker is fenced. A broker that does not respond then counts as
+ * offline for its partitions. A disk is slow only if three of its last five samples are, which are
+ * 2 s apart.
  */
 final class Diagnosis {
   private final Survey survey;

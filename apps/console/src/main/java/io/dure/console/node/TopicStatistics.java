@@ -15,6 +15,10 @@ import java.util.stream.IntStream;
 /**
  * Measures the records, size and write rate of all topics in an image, with a few requests per
  * leader. The result is cached. Thread-safe.
+ *
+ * <p>Sorting a list needs a value for every row, so all topics and groups are measured with batched
+ * requests, and cached for five times as long as that took, from 4 to 30 s. Time lag requires
+ * reading a batch, so it is computed only for the visible groups.
  */
 public final class TopicStatistics {
   private static final int MAX_PARTITIONS_PER_REQUEST = 2_000;

@@ -18,6 +18,11 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
  * <p>The protocol has no notification for this, so one partition of one response on each connection
  * carries NOT_LEADER_OR_FOLLOWER without a leader. The consumer requests metadata and fetches that
  * partition again from the same offset. Producers must not be prompted; see docs/design/api.md.
+ *
+ * <p>A connection is prompted once per failure, while a fenced broker has been silent for 1 to 60 s
+ * and is not known to have exited. Clients that do not report their software are excluded, because
+ * kafkajs would rejoin its group. A Java consumer may still send its metadata request to the frozen
+ * broker, and then waits for its timeout.
  */
 final class MetadataRefreshPrompt {
   /**

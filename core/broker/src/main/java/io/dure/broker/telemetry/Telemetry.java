@@ -21,6 +21,10 @@ import org.slf4j.LoggerFactory;
  * Serves metrics subscriptions to clients and decides whether to accept their pushes (KIP-714).
  * Confined to the home loop. Each node tracks only the clients that have connected to it. A client
  * that moves to another node gets the same subscription ID there.
+ *
+ * <p>A client receives the union of its matching subscriptions, with the shortest interval. A push
+ * may expand to eight times {@code telemetry.max.bytes}, and may be a tenth of the interval early,
+ * because rejected deltas would be lost. The console shows each broker's 200 most recent clients.
  */
 public final class Telemetry {
   static final int MAX_CLIENTS = 16_384;

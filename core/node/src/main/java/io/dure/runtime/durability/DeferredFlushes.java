@@ -9,6 +9,10 @@ import java.util.function.LongSupplier;
  * oldest first and at an even pace, so that each flush is large and they never come all at once. A
  * <em>pass</em> is the progress in which every log must be flushed once. Accessed only from that
  * loop.
+ *
+ * <p>Each event loop flushes at most 100 logs in {@code Memory} mode per second because of their
+ * age, so that a thousand slow ones do not exhaust the device's operations. At low load, it flushes
+ * 20 journaled logs per second.
  */
 public final class DeferredFlushes {
   /** Ticks flush the logs that have waited for this time, even without any progress. */

@@ -15,6 +15,13 @@ import java.util.function.Consumer;
  *
  * <p>Only the journal's running task calls the methods that write. The monitor guards the file list
  * and each file's dependent logs, which the event loops modify; it is not held during a write.
+ *
+ * <ul>
+ *   <li>Every group of entries lists the files still needed, and every sector identifies its group,
+ *       so recovery can distinguish a torn write from corruption or a missing file.
+ *   <li>A missing journal is not recreated while a mark refers to it, so every startup detects the
+ *       loss.
+ * </ul>
  */
 final class JournalFiles {
   private static final String NAME = "journal.";

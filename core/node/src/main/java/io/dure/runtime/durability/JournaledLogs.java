@@ -9,6 +9,8 @@ import java.util.function.LongSupplier;
  * The logs of one event loop that use the journal. Their writes start in {@link WriteRounds}. Their
  * segments are written in step with the journal and the tail cache, and a round waits while those
  * writes are late, which slows the producers before either is full. Accessed only from that loop.
+ *
+ * <p>Every log is flushed once while the journal fills 1.75 files or the cache's size is appended.
  */
 public final class JournaledLogs {
   /** Every log is flushed once while the journal fills this many of its four files. */

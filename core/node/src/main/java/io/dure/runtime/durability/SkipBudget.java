@@ -5,6 +5,9 @@ package io.dure.runtime.durability;
  * operations and costs bytes, so the operations that the device can spare are spent on saving
  * bytes: as many flushes as it could perform with eight in progress at a time. Thread-safe, and
  * shared by all event loops.
+ *
+ * <p>Each flush of a journaled log is charged an eighth of the median time of a flush, and at least
+ * 2 ms. Operations are spare while these charges fit into the elapsed time.
  */
 public final class SkipBudget {
   /** The size that skips the journal within the budget. Less saves too few bytes for a flush. */

@@ -8,6 +8,11 @@ import java.util.function.LongSupplier;
  * within about the last {@link #QUEUE_MS}, so it has work for that long, whatever its speed.
  * Commits do not count, because a partition that lacks followers must not slow down others.
  * Thread-safe.
+ *
+ * <p>Each connection may always have 32 KiB in flight. Together they get at least half of the
+ * disk's rate, because mirrors and restores fill the backlog without waiting. A follower drops
+ * appends of 8 KiB or more once its own backlog has been above five times the limit for 250 ms, and
+ * then catches up at its disk's pace.
  */
 public final class WriteBacklog {
   static final long QUEUE_MS = 250;

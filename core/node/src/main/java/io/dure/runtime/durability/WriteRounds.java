@@ -11,6 +11,9 @@ import java.util.function.LongSupplier;
  * the end of the turn. On a slow device, a large round is followed by a pause, in which the
  * producers replace the requests that it has completed. The next round then covers all their
  * requests in flight, so its writes are as large as they can be. Accessed only from that loop.
+ *
+ * <p>The pause applies if rounds of at least 64 KiB take 2 ms on average, and lasts at most a
+ * quarter of that time.
  */
 final class WriteRounds {
   /** A smaller round shows a load that the device does not limit. */

@@ -15,6 +15,9 @@ import java.util.stream.Stream;
  * of those that are streaming records, and idle replicas about once a second. Settled replicas are
  * ticked less often while all brokers are reachable, because nothing else can affect them without
  * an event. Accessed only from that loop.
+ *
+ * <p>A replica that only streams records needs no timer to progress, so a tick visits a tenth of
+ * them, or at least 32, to detect failures. A timer for each would have to be moved by its appends.
  */
 final class ReplicaTicker {
   /** The number of loop ticks between two ticks of an idle replica. */

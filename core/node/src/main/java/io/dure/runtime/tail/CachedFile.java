@@ -17,6 +17,9 @@ import java.util.function.Function;
  * A segment file together with those of its parts that are in a {@link TailCache}. They stay there
  * after the direct writes have ended, until the cache needs the memory or the file is changed.
  * Thread-safe; a reader holds no lock, so a slow one delays neither appends nor other readers.
+ *
+ * <p>The socket copies the bytes, because {@code sendfile} would still refer to a chunk after its
+ * reuse.
  */
 final class CachedFile implements TailCachedFile {
   private final DiskFile file;

@@ -21,6 +21,17 @@ import java.util.function.Function;
  * <p>Invariants: {@link #chunks} hold all bytes from the start of the block that contains {@code
  * written} to the end, and the file holds all bytes below {@code written}. Bytes in the chunks
  * never change, so they are written without holding {@link #memory}.
+ *
+ * <ul>
+ *   <li>The last block is padded with zeros, by which recovery recognizes a torn write.
+ *   <li>Any other change of the segment first moves the unwritten appends to the page cache, and
+ *       direct writes do not begin during a repair. They could otherwise restore older bytes.
+ *   <li>A write is repeated through the page cache only if the system declines it. Repeating other
+ *       failures would hide a failing device.
+ *   <li>Checksums are verified on the first read from the file, because a racing readahead can
+ *       leave stale pages. A response that was prepared before its records left the cache is not
+ *       verified.
+ * </ul>
  */
 final class CachedTail implements BufferedTail {
   /** The maximum size of one write, which limits how long {@link #stop} waits for the disk. */

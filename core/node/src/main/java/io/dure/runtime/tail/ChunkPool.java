@@ -16,6 +16,15 @@ import java.util.Optional;
  * borrows further ones in the background, to keep its records of the last {@link #KEEP_MS}. A
  * borrowed region is returned when it has not been needed for that time, or when the machine needs
  * it. Thread-safe.
+ *
+ * <p>Written chunks are reused because fresh memory can cost more CPU time than the write itself. A
+ * minute covers a consumer's restart and its session timeout. Chunks have 16 to 256 KiB, and double
+ * while a log writes, so a slow log holds little. A follower frees a chunk as soon as it is
+ * written, unless consumers may fetch from it.
+ *
+ * <p>Borrowed regions have 16 MiB. Those above 60 % of the free memory are returned once a second.
+ * Unlike the page cache, the kernel cannot reclaim them sooner, which is why half of the memory
+ * stays free.
  */
 public final class ChunkPool {
   /** Covers the restart of a consumer, and the session timeout of one that has crashed. */

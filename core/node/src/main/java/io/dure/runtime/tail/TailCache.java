@@ -25,6 +25,11 @@ import org.slf4j.LoggerFactory;
  * unwritten chunks, so borrowed memory can always be returned.
  *
  * <p>Logs begin and append on the event loop; the other methods may be called on any thread.
+ *
+ * <p>The cache accepts one log per 32 KiB of its own memory. Further logs, and a log whose append
+ * does not fit, use the page cache, so that a slow disk does not delay a leader whose followers can
+ * commit. The event loop moves their unwritten appends, so a stalled disk blocks it once the cache
+ * is full, and the broker withdraws.
  */
 public final class TailCache {
   private static final Logger LOG = LoggerFactory.getLogger(TailCache.class);
