@@ -17,8 +17,9 @@ import java.util.Optional;
  * release has registered it below these levels. No other code therefore has to ask for them. The
  * previous release can read all of these records, so a downgrade to it remains possible.
  *
- * <p>A broker's own metadata cannot decide this before its registration, because it may predate a
- * finalization. For the same reason, brokers still declare support for the retired levels.
+ * <p>A broker's own metadata cannot show whether the cluster is below these levels before its
+ * registration, because it may predate a finalization. For the same reason, brokers still declare
+ * support for the retired levels.
  */
 public final class Migration {
   private static final String FORMER_PLACED_KEY = "balance.placed.by.hand";

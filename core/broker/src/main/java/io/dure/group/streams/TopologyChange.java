@@ -9,9 +9,9 @@ import java.util.Optional;
  * Handles a join whose topology differs from the group's. All members run the same topology, so it
  * is replaced only if all of them have left or are absent.
  *
- * <p>Epochs then continue, and offsets remain. While all members are disconnected, or have not yet
- * reached a new coordinator, the client receives COORDINATOR_LOAD_IN_PROGRESS and retries. If one
- * is connected, it receives INVALID_REQUEST with the first difference.
+ * <p>After a replacement, epochs continue, and offsets remain. While all members are disconnected,
+ * or have not yet reached a new coordinator, the client receives COORDINATOR_LOAD_IN_PROGRESS and
+ * retries. If one is connected, it receives INVALID_REQUEST with the first difference.
  */
 public final class TopologyChange {
   private final StreamsGroup group;

@@ -21,8 +21,8 @@ import java.util.Optional;
  * <p>A batch whose records cannot be decoded is retained unchanged. It may have a value of any key,
  * so all later tombstones are retained too. The batches must be passed in order from the log start.
  *
- * <p>The same applies to a batch that would grow beyond twice its size plus 16 MiB with its codec's
- * default level.
+ * <p>A batch is also retained unchanged, with the later tombstones, if it would grow beyond twice
+ * its size plus 16 MiB with its codec's default level.
  */
 final class CompactionFilter {
   private static final long NO_HORIZON = -1;

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Those that the recovery point does not have are loaded on their first use. Confined to the log's
  * event loop.
  *
- * <p>That walks the segment from its last time entry, because the time index may have lost its end;
- * without timestamps, it walks the whole segment.
+ * <p>Such a load walks the segment from its last time entry, because the time index may have lost
+ * its end; without timestamps, it walks the whole segment.
  */
 public final class SegmentSummary {
   /**

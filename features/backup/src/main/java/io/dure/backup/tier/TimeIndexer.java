@@ -20,8 +20,8 @@ import java.util.Set;
  * from the keys of their chunks. Other records enter the index when they are verified. Confined to
  * the home event loop.
  *
- * <p>A span has four sections and one more per 1,000 chunks, up to 128. Restore points include the
- * indexes if they have at most 25,000 sections in total.
+ * <p>The index of a span has four sections and one more per 1,000 chunks, up to 128. Restore points
+ * include the indexes if they have at most 25,000 sections in total.
  */
 final class TimeIndexer {
   /** After these, the progress is committed, and the next partition has its turn. */

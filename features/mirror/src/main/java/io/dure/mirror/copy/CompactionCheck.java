@@ -34,7 +34,7 @@ import java.util.function.Function;
  * then compact the records that it had before the settings were read. The copied settings alone
  * would not do: they are older than the latest records.
  *
- * <p>The limit is not stored, so it is 0 after a restart.
+ * <p>The offset up to which a replica may compact is not stored, so it is 0 after a restart.
  */
 final class CompactionCheck {
   private record Replica(PartitionId id, MirroredTopic topic, Compactable records) {}

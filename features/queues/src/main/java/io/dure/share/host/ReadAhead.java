@@ -12,8 +12,8 @@ import java.util.SequencedMap;
  * Keeps the records that follow the last ones copied from a few batches, so that a key with many
  * records in one batch does not cost a decode of the batch for each. Confined to one event loop.
  *
- * <p>It keeps 64 KiB, so a single key in a batch of 1 MB costs about 16 reads of that batch.
- * Records that are further apart cost a read for each fetch.
+ * <p>The cache keeps 64 KiB of a batch, so a single key in a batch of 1 MB costs about 16 reads of
+ * that batch. Records that are further apart cost a read for each fetch.
  */
 final class ReadAhead {
   private static final int MAX_BATCHES = 8;

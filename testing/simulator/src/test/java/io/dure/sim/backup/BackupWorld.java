@@ -25,7 +25,7 @@ import java.util.function.Supplier;
  * retention.bytes}, with or without tiering, and records whose sizes differ a thousandfold.
  * Requests to the store fail, stall, lose their responses or take effect late. In most runs, each
  * request also takes a time that grows with its size, so the requests of concurrent tasks
- * interleave.
+ * interleave. These invariants are checked:
  *
  * <ul>
  *   <li>A point is stored: The point has the committed records and whole transactions. Its outputs

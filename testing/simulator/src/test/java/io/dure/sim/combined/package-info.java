@@ -4,7 +4,8 @@
  *
  * <p>At the level {@code combined}, each seed selects a subset of the features, and applies some of
  * the moves in random order. The source of a mirror is another simulated cluster. Each seed also
- * draws the settings that applications must not notice, and changes them while it runs.
+ * draws the settings that applications must not notice, and changes them while it runs. The last
+ * sentence for each feature states when it counts for a seed:
  *
  * <ul>
  *   <li>Transactions: A writer commits, aborts and crashes, and a processor handles each record
@@ -25,6 +26,8 @@
  *       mirrors must carry over. Another user sends requests without permission. Such a request is
  *       denied.
  * </ul>
+ *
+ * <p>These are the moves:
  *
  * <ul>
  *   <li>Crash: A leader is killed, loses power or freezes. A broker can also crash during most

@@ -33,7 +33,7 @@ import java.util.function.Supplier;
  * elect leaders without an operator.
  *
  * <p>Some runs end by destroying most replicas of a partition, or most voters. A simulated operator
- * then follows Failures, with repeated and interrupted steps. Every partition must have a leader
+ * then follows the manual, with repeated and interrupted steps. Every partition must have a leader
  * within 20 s. Records may be lost only if too few complete replicas remained and the most advanced
  * one lacked them.
  */

@@ -35,11 +35,11 @@ import java.util.function.Supplier;
  *
  * <p>A compaction first claims its disk space, because all event loops may be compacting at once.
  *
- * <p>Several run at once only if their claims leave {@code disk.reserve.bytes} free. On a fuller
- * disk, a single one runs with room for one segment, and stops if less than half of the reserve is
- * left. Before a segment that would exceed the claim, a compaction waits until the replaced files
- * are freed, which takes ten seconds if they were recently read. It does not wait for files that an
- * upload needs.
+ * <p>Several compactions run at once only if their claims leave {@code disk.reserve.bytes} free. On
+ * a fuller disk, a single one runs with room for one segment, and stops if less than half of the
+ * reserve is left. Before a segment that would exceed the claim, a compaction waits until the
+ * replaced files are freed, which takes ten seconds if they were recently read. It does not wait
+ * for files that an upload needs.
  */
 public final class Compactor {
   /** The share of the heap for the compactions of all event loops. */
