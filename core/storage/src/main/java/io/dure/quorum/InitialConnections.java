@@ -10,6 +10,8 @@ import java.util.Set;
  * connection, a peer reports if this voter's data directory is stale and therefore lacks votes and
  * other promises. Until all peers have had the chance to do so, this voter makes no promises,
  * because a second vote in an epoch could elect a second leader. Owned by its {@link Quorum}.
+ *
+ * <p>An unreachable voter delays the start by 0.3 s.
  */
 final class InitialConnections {
   /**

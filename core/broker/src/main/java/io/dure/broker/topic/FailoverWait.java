@@ -20,6 +20,8 @@ import java.util.function.Function;
  *
  * <p>Confined to the connection's event loop. The waiting code has no lambdas, whose first use
  * would add milliseconds to a failover.
+ *
+ * <p>A response that describes more than 5,000 partitions does not wait.
  */
 final class FailoverWait implements Runnable {
   private static final long MAX_WAIT_MS = 300;

@@ -8,6 +8,8 @@ import java.util.Optional;
  * Advances the image to the end of the committed records, a bounded amount in each turn. After a
  * restart, these are all records since the last snapshot, and applying them at once could outlast
  * the election timeout. Accessed only from the metadata loop.
+ *
+ * <p>A turn applies 160 KB.
  */
 final class CommitApplier {
   /** Not 0, because the loop must serve its connections in between. */

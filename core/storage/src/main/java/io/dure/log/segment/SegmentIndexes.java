@@ -17,6 +17,8 @@ import java.util.function.Function;
  * Opens, rebuilds and releases the sparse indexes of a segment. Their entries are hints, which are
  * checked against the batches when they are used. The indexes of a segment that can grow are always
  * open, so an append reads nothing. Confined to the log's event loop.
+ *
+ * <p>After a mismatch, a load rebuilds both indexes, at most once in three minutes.
  */
 public final class SegmentIndexes {
   /** An index whose last entry is further than this from the end of its segment was cut short. */
