@@ -75,6 +75,8 @@ final class UndrawnSettings {
               "backup.s3.*",
               "backup.request.timeout.ms",
               "backup.secret"),
+          keys(
+              "Only the registry's topic can have it, and the registry sets it", "registry.enable"),
           keys("Runs need several restore points within a few seconds", "backup.interval.ms"),
           keys(
               "They only limit the values that groups and members may choose",
