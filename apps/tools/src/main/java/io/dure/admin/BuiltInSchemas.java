@@ -47,13 +47,10 @@ public final class BuiltInSchemas implements BuiltInRegistry {
       Optional<Entry> entry = client.find(query, Entry.class);
       hasSchemas = hasSchemas || entry.isPresent() || client.subjects("", true).anyMatch(_ -> true);
       return entry.map(this::withReferences).orElseGet(() -> new Missing(!hasSchemas));
+    } catch (AuthorizationException _) {
+      return new Denied();
     } catch (RuntimeException e) {
-      int code =
-          switch (e) {
-            case RegistryClient.Failed failed -> failed.code;
-            case AuthorizationException _ -> Failure.FORBIDDEN;
-            default -> Failure.TIMEOUT;
-          };
+      int code = e instanceof RegistryClient.Failed failed ? failed.code : Failure.TIMEOUT;
       if (code == Failure.STORE_FAILED && !hasSchemas) {
         return new Missing(true); // another registry or a mirror owns the topic
       }

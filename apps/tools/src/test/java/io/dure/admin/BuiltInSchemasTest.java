@@ -97,7 +97,12 @@ class BuiltInSchemasTest {
     RegistryDecoder bob = factory.apply(new BuiltInSchemas(denying, it -> it));
 
     assertThat(ann.decode(one(1))).isInstanceOf(Decoded.class);
-    assertThat(bob.decode(one(1))).isEqualTo(new Undecodable(1, "denied"));
+    assertThat(bob.decode(one(1)))
+        .isInstanceOfSatisfying(
+            Undecodable.class, it -> assertThat(it.reason()).contains("may not describe"));
+    assertThat(bob.decode(ByteBuffer.allocate(8).putInt(1, 1).array()))
+        .as("a number")
+        .isEqualTo(UNKNOWN);
     assertThat(ann.decode(one(1))).isInstanceOf(Decoded.class);
     assertThat(queries).hasSize(1);
   }
@@ -106,6 +111,7 @@ class BuiltInSchemasTest {
   void topicSelectsItsSubjectWithReferences() {
     add("size", "AVRO", "{\"type\":\"enum\",\"name\":\"Size\",\"symbols\":[\"S\",\"M\"]}");
     add("orders-value", "AVRO", "[\"Size\"]", new Reference("Size", "size", 1));
+    add("orders", "AVRO", "\"string\"");
 
     byte[] value = SchemaEncoder.named(decoder, RecordPart.VALUE, "orders").encode("M");
 

@@ -19,6 +19,9 @@ public interface BuiltInRegistry {
    */
   record Missing(boolean affectsAll) implements Lookup {}
 
+  /** The user may not read the schema. */
+  record Denied() implements Lookup {}
+
   /**
    * @param reason a message for the user
    * @param affectsAll whether lookups of other schemas would fail too

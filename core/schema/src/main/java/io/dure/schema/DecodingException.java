@@ -14,6 +14,17 @@ sealed class DecodingException extends Exception {
     }
   }
 
+  /** The user may not read the schema, so it is unknown whether the data has it. */
+  static final class Denied extends DecodingException {
+    private static final long serialVersionUID = 1L;
+
+    Denied() {
+      super(
+          "the user may not describe a subject that has this schema; register the schema for this"
+              + " topic too");
+    }
+  }
+
   DecodingException(String reason) {
     // Expected for every malformed record, so no stack trace is recorded.
     super(reason, null, false, false);

@@ -92,7 +92,13 @@ public final class RegistryDecoder implements SchemaDecoder {
       // Binary keys must not suppress the lookup of a real schema, whose data would then be plain.
       entry = entry(id, builtIn.isEmpty() || id.isDoubtful(data.length));
     } catch (DecodingException e) {
-      return (mayBeNumber || builtIn.isPresent()) && e instanceof DecodingException.NotRegistered
+      boolean isPlain =
+          switch (e) {
+            case DecodingException.NotRegistered _ -> mayBeNumber || builtIn.isPresent();
+            case DecodingException.Denied _ -> mayBeNumber;
+            default -> false;
+          };
+      return isPlain
           ? plain
           : new Undecodable(
               id.number(), e.reason() + id.guid().map(it -> " (GUID " + it + ")").orElse(""));
@@ -111,11 +117,20 @@ public final class RegistryDecoder implements SchemaDecoder {
     return mayBeNumber ? plain : new Undecodable(entry.id(), reason);
   }
 
-  /** Returns the schema ID of the latest version of a subject. */
-  int latest(String subject) throws IOException, DecodingException {
-    return builtIn.isEmpty()
-        ? SchemaFetch.fetch(endpoints, timeout, fetch -> fetch.latest(subject))
-        : builtIn.get().latest(subject).orElseThrow(() -> missing("subject"));
+  /**
+   * Returns the schema ID of the latest version of a subject. In the built-in registry, the name of
+   * a topic stands for its subject, even if another subject has that name.
+   */
+  int latest(String name, RecordPart part) throws IOException, DecodingException {
+    if (builtIn.isEmpty()) {
+      return SchemaFetch.fetch(endpoints, timeout, fetch -> fetch.latest(name));
+    }
+    BuiltInRegistry registry = builtIn.get();
+    Optional<Integer> ofTopic =
+        name.endsWith("-key") || name.endsWith("-value")
+            ? Optional.empty()
+            : registry.latest(name + "-" + part.label);
+    return ofTopic.or(() -> registry.latest(name)).orElseThrow(() -> missing("subject"));
   }
 
   SchemaCache.Entry entry(SchemaId id) throws DecodingException {
@@ -154,7 +169,7 @@ public final class RegistryDecoder implements SchemaDecoder {
       return entry;
     } catch (DecodingException e) {
       var failure =
-          e instanceof DecodingException.NotRegistered
+          e instanceof DecodingException.NotRegistered || hint.isEmpty()
               ? e
               : new DecodingException(e.reason() + hint);
       cache.putFailure(id, failure);
@@ -175,6 +190,7 @@ public final class RegistryDecoder implements SchemaDecoder {
           SchemaCache.Entry.of(it.id(), new SchemaSource(it.format(), it.text(), it.references()));
       case BuiltInRegistry.Failed it when it.affectsAll() -> throw new IOException(it.reason());
       case BuiltInRegistry.Failed it -> throw new DecodingException(it.reason());
+      case BuiltInRegistry.Denied _ -> throw new DecodingException.Denied();
       case BuiltInRegistry.Missing(boolean affectsAll) -> {
         if (affectsAll) {
           cache.putOutage(missing("schema"));

@@ -52,7 +52,7 @@ public final class SchemaEncoder {
           int id =
               names[0].matches("\\d{1,9}")
                   ? Integer.parseInt(names[0])
-                  : latest(registry, part, names[0]);
+                  : registry.latest(names[0], part);
           int start = SchemaId.SHORT_PREFIX;
           RecordSchema schema =
               registry.entry(new SchemaId(SchemaId.Kind.CONTENT, id, start)).schema();
@@ -62,15 +62,6 @@ public final class SchemaEncoder {
           var template = new Payload(part, prefix.array(), start, HeaderLookup.NONE);
           return new SchemaEncoder(id, schema, template, Optional.empty());
         });
-  }
-
-  private static int latest(RegistryDecoder registry, RecordPart part, String name)
-      throws IOException, DecodingException {
-    try {
-      return registry.latest(name);
-    } catch (DecodingException.NotRegistered noSubject) {
-      return registry.latest(name + "-" + part.label);
-    }
   }
 
   /**

@@ -23,16 +23,19 @@ final class SubjectOptions {
   }
 
   /**
-   * Returns the subject that the name denotes. An existing subject takes precedence over a topic,
-   * so that every subject can be named.
+   * Returns the subject that the name denotes. The subject of a topic takes precedence, because it
+   * is the one that serializers use.
    */
   String subject() throws ExecutionException, InterruptedException {
-    if (hasSuffix(name) || exists(name)) {
+    if (hasSuffix(name)) {
       return name;
     }
     String ofValues = name + "-value";
     if (exists(ofValues)) {
       return ofValues;
+    }
+    if (exists(name)) {
+      return name;
     }
     try (Admin admin = cluster.connection().admin()) {
       return Topics.names(admin).contains(name) ? ofValues : name;
