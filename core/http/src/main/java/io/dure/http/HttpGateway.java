@@ -106,15 +106,9 @@ public final class HttpGateway implements AutoCloseable {
             path, page, scrapes, it -> certificateRejection(it).or(() -> rebindingRejection(it))));
   }
 
-  /**
-   * Rejects an unknown host name if a website may have directed it here. Only programs on other
-   * machines may use any name, such as that of a service. A browser always adds the header {@code
-   * Accept-Language}, which a page cannot remove.
-   */
+  /** See {@link OriginCheck#rebindingRejection}. */
   public Optional<Response> rebindingRejection(HttpExchange exchange) {
-    return listener.isLoopback() || exchange.getRequestHeaders().containsKey("Accept-Language")
-        ? origins.hostRejection(exchange.getRequestHeaders())
-        : Optional.empty();
+    return origins.rebindingRejection(exchange.getRequestHeaders(), listener.isLoopback());
   }
 
   /** Adds a read-only page for health probes, which use any name and have no certificate. */

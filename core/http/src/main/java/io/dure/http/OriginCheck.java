@@ -43,7 +43,18 @@ public record OriginCheck(String host, List<String> others, List<PublicUrl> publ
             });
   }
 
-  Optional<Response> hostRejection(Headers headers) {
+  /**
+   * Rejects an unknown host name if a website may have directed it here. Only programs on other
+   * machines may use any name, such as that of a service. A browser always adds the header {@code
+   * Accept-Language}, which a page cannot remove.
+   */
+  Optional<Response> rebindingRejection(Headers headers, boolean isLoopback) {
+    return isLoopback || headers.containsKey("Accept-Language")
+        ? hostRejection(headers)
+        : Optional.empty();
+  }
+
+  private Optional<Response> hostRejection(Headers headers) {
     return nameRejection("Host", hostOf(headers))
         .or(() ->
             forwardedHosts(headers)

@@ -113,11 +113,11 @@ public final class RegistryGateway implements AutoCloseable {
       throw new RegistryError(
           Failure.FORBIDDEN, "the registry does not serve web pages, which send the header Origin");
     }
-    if (listener.isLoopback() && names.hostRejection(exchange.getRequestHeaders()).isPresent()) {
+    if (names.rebindingRejection(exchange.getRequestHeaders(), listener.isLoopback()).isPresent()) {
       throw new RegistryError(
           421,
-          "the registry listens on loopback, and accepts only localhost, an IP address or the"
-              + " broker's advertised host in the header Host");
+          "on loopback, or with a browser's header Accept-Language, the registry accepts only"
+              + " localhost, an IP address or the broker's advertised host in the header Host");
     }
     return switch (login.map(it -> it.admit(exchange)).orElse(null)) {
       case null -> new ConsoleUser("", HttpLogin.host(exchange), false);

@@ -53,9 +53,13 @@ class RegistryGatewayTest {
   }
 
   private void open(boolean hasLogin) throws IOException {
+    open("127.0.0.1", hasLogin);
+  }
+
+  private void open(String host, boolean hasLogin) throws IOException {
     var settings =
         new ConsoleSettings(
-            new Endpoint("127.0.0.1", 0),
+            new Endpoint(host, 0),
             0,
             ConsoleSettings.Write.ALWAYS,
             List.of("broker-1"),
@@ -125,6 +129,15 @@ class RegistryGatewayTest {
         .containsIgnoringCase("Content-Type: application/vnd.schemaregistry.v1+json")
         .endsWith("\r\n\"int\"");
     assertThat(senders).containsExactly("User:ANONYMOUS 127.0.0.1");
+  }
+
+  @Test
+  void onlyProgramsMayUseAnyNameOfAnOpenAddress() throws IOException {
+    open("0.0.0.0", false);
+
+    assertThat(send(LOOKUP, "Host: other.example", "Accept-Language: en"))
+        .startsWith("HTTP/1.1 421");
+    assertThat(send(LOOKUP, "Host: other.example")).startsWith("HTTP/1.1 200");
   }
 
   @Test
