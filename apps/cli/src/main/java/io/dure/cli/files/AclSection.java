@@ -116,8 +116,9 @@ final class AclSection {
     return declared.containsKey(acl);
   }
 
-  void compare(Plan plan) throws ExecutionException, InterruptedException {
+  void compare(Plan plan, TeamSection teams) throws ExecutionException, InterruptedException {
     if (declared.isEmpty()
+        && plan.ownership.users().isEmpty()
         && plan.ownership.prefixes("acls").isEmpty()
         && plan.ownership.prefixes("users").isEmpty()) {
       return;
@@ -150,17 +151,12 @@ final class AclSection {
       Optional<Location> owner =
           wanted.containsKey(acl) || ofRoles.contains(acl)
               ? Optional.empty()
-              : owner(plan.ownership, acl);
+              : plan.ownership.of(acl, teams.after.values());
       if (owner.isPresent()) {
         deletions.add(
             change(plan, Action.REMOVE, acl, owner.get()), AclBindings.binding(acl).toFilter());
       }
     }
-  }
-
-  private static Optional<Location> owner(Ownership ownership, Acl acl) {
-    return ownedName(acl)
-        .flatMap(name -> ownership.of("acls", name).or(() -> ownership.of("users", name)));
   }
 
   /** Returns the name that decides to which prefix an ACL belongs. */
@@ -229,7 +225,7 @@ final class AclSection {
       if (!acl.host().equals(Acl.ANY_HOST)) {
         item.put("from", acl.host());
       }
-      export.add("acls", ownedName(acl).orElse(""), item);
+      export.add("acls", export.ownerOfAcl(acl), item);
     });
   }
 

@@ -28,6 +28,8 @@ final class Declarations {
     quotas = new QuotaSection(files, problems);
     users = new UserSection(files, acls, quotas, problems);
     problems.requireNone();
+    users.claim(ownership);
+    members.claim(ownership);
   }
 
   /**
@@ -42,15 +44,15 @@ final class Declarations {
     plan.problems.requireNone();
     if (mode == Plan.Mode.APPLY_AND_PRUNE && ownership.isEmpty()) {
       plan.warnings.add(
-          "--prune removes nothing, because the files have neither a team nor prefixes");
+          "--prune removes nothing, because the files have no team, prefixes or users");
     }
     queues.complete(plan, topics);
     topics.compare(plan);
     schemas.compare(plan);
     members.compare(plan, teams, acls);
-    acls.compare(plan);
+    acls.compare(plan, teams);
     users.compare(plan, members, acls, clientFiles);
-    quotas.compare(plan, users.own);
+    quotas.compare(plan);
     queues.compare(plan, topics);
     plan.problems.requireNone();
     TeamRules.check(plan, teams, topics);

@@ -4,6 +4,8 @@ import static io.dure.text.Json.object;
 
 import io.dure.cli.client.FailureText;
 import io.dure.cli.terminal.CommandException;
+import io.dure.metadata.team.Team;
+import io.dure.security.Acl;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -15,6 +17,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.apache.kafka.common.errors.AuthorizationException;
 
 /** Sorts resources into documents: one for each prefix, and optionally one for all others. */
 final class Export {
@@ -24,6 +27,8 @@ final class Export {
   private final Map<String, Map<String, Map<String, Object>>> mappings = new HashMap<>();
   private final Map<String, Map<String, List<Object>>> lists = new HashMap<>();
   private final Map<String, String> members = new HashMap<>();
+  private final List<Team> teams = new ArrayList<>();
+  private final SortedSet<String> omitted = new TreeSet<>();
   private final List<String> sections = new ArrayList<>();
   private final SortedSet<String> hidden = new TreeSet<>();
 
@@ -60,6 +65,18 @@ final class Export {
   /** Returns the name that decides to which document a user belongs. */
   String ownerOfUser(String user) {
     return members.getOrDefault(user, user);
+  }
+
+  /** Returns the name that decides to which document an ACL belongs, as {@link Ownership} does. */
+  String ownerOfAcl(Acl acl) {
+    return AclSection.ownedName(acl)
+        .filter(it -> Ownership.isOfTeam(it, teams) || prefixes().stream().anyMatch(it::startsWith))
+        .orElseGet(() -> ownerOfUser(AclSection.user(acl.principal())));
+  }
+
+  /** Notes a team of the cluster, whether or not it is exported. */
+  void addTeam(Team team) {
+    teams.add(team);
   }
 
   void addMember(String user, String prefixOfTeam) {
@@ -99,11 +116,19 @@ final class Export {
                 .add(item));
   }
 
-  /** An export that lacks a resource would make it a candidate for removal. */
-  void requireAll(ClusterState.Found<?> resources) {
+  /**
+   * An export that lacks a resource would make it a candidate for removal. It therefore ignores the
+   * prefix of one that the user may not read, and fails for any other reason.
+   */
+  void checkFailures(ClusterState.Found<?> resources) {
     resources
         .failures()
         .forEach((name, failure) -> {
+          if (failure.getCause() instanceof AuthorizationException) {
+            omitted.add(name);
+            prefixes().stream().filter(name::startsWith).forEach(hidden::add);
+            return;
+          }
           throw new CommandException(
               "cannot describe %s: %s"
                   .formatted(
@@ -111,6 +136,10 @@ final class Export {
                       FailureText.message(
                           Objects.requireNonNullElse(failure.getCause(), failure))));
         });
+  }
+
+  SortedSet<String> omitted() {
+    return omitted;
   }
 
   SortedSet<String> hidden() {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.SettingWarnings;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.rpc.TeamReport;
@@ -60,6 +61,11 @@ public final class ExportCommand implements Callable<Integer> {
         export.hidden().addAll(export.prefixes());
       }
       SchemaSection.export(state, export);
+    }
+    if (!export.omitted().isEmpty()) {
+      warn(
+          "the export omits %s, because the user lacks DESCRIBE or DESCRIBE_CONFIGS"
+              .formatted(Plural.shortList("resource", export.omitted())));
     }
     if (!export.hidden().isEmpty()) {
       warn(

@@ -70,6 +70,10 @@ final class MemberSection {
     }
   }
 
+  void claim(Ownership ownership) {
+    declared.forEach((principal, member) -> ownership.claimUser(principal, member.at()));
+  }
+
   boolean isDeclared(String principal) {
     return declared.containsKey(principal);
   }

@@ -3,9 +3,11 @@ package io.dure.cli.files;
 import io.dure.admin.Grant;
 import io.dure.cli.terminal.CommandException;
 import io.dure.metadata.team.Team;
+import io.dure.security.Acl;
 import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,13 +15,15 @@ import java.util.TreeMap;
 
 /**
  * The names for which the files claim to be complete, so that any other resource among them is a
- * difference. A document claims its prefixes only for the sections that it has.
+ * difference. A document claims its prefixes only for the sections that it has. It also claims the
+ * quotas of the users that it declares, and their ACLs outside the prefixes of teams.
  */
 final class Ownership {
   private record Claim(String section, String prefix, Location at) {}
 
   private final List<Claim> claims = new ArrayList<>();
   private final List<ResourcePattern> ignored = new ArrayList<>();
+  private final Map<String, Location> users = new TreeMap<>();
 
   Ownership(ResourceFiles files, Problems problems) {
     files.forEachItem(
@@ -58,8 +62,19 @@ final class Ownership {
         });
   }
 
+  void claimUser(String principal, Location at) {
+    if (!isIgnored(AclSection.user(principal))) {
+      users.putIfAbsent(principal, at);
+    }
+  }
+
+  /** Returns the declarations of users and members by their principals. */
+  Map<String, Location> users() {
+    return users;
+  }
+
   boolean isEmpty() {
-    return claims.isEmpty();
+    return claims.isEmpty() && users.isEmpty();
   }
 
   boolean isIgnored(String name) {
@@ -74,6 +89,23 @@ final class Ownership {
             .filter(it -> it.section().equals(section) && name.startsWith(it.prefix()))
             .map(Claim::at)
             .findFirst();
+  }
+
+  /**
+   * Returns the declaration that covers an ACL. One under the prefix of a team is that team's
+   * decision, also if its file is not among these.
+   */
+  Optional<Location> of(Acl acl, Collection<Team> teams) {
+    Optional<String> name = AclSection.ownedName(acl);
+    return name.flatMap(it -> of("acls", it).or(() -> of("users", it)))
+        .or(() ->
+            name.filter(it -> isIgnored(it) || isOfTeam(it, teams)).isPresent()
+                ? Optional.empty()
+                : Optional.ofNullable(users.get(acl.principal())));
+  }
+
+  static boolean isOfTeam(String name, Collection<Team> teams) {
+    return teams.stream().anyMatch(it -> it.ownsTopic(name));
   }
 
   /** Returns the prefixes of a section with their declarations, unless they are ignored. */

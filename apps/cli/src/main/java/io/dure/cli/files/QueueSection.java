@@ -320,7 +320,7 @@ final class QueueSection {
   static void export(ClusterState state, Export export)
       throws ExecutionException, InterruptedException {
     var queues = state.queues(state.queueNames().stream().filter(export::includes).toList());
-    export.requireAll(queues);
+    export.checkFailures(queues);
     export.open(
         "queues",
         state.hidingGroups(

@@ -73,11 +73,8 @@ final class QuotaSection {
     }
   }
 
-  /**
-   * @param ownUsers the users whose quotas the files cover, besides those under their prefixes
-   */
-  void compare(Plan plan, Map<String, Location> ownUsers)
-      throws ExecutionException, InterruptedException {
+  void compare(Plan plan) throws ExecutionException, InterruptedException {
+    Map<String, Location> ownUsers = plan.ownership.users();
     if (declared.isEmpty() && ownUsers.isEmpty() && plan.ownership.prefixes("quotas").isEmpty()) {
       return;
     }
@@ -104,7 +101,7 @@ final class QuotaSection {
       Optional<Location> at =
           wanted != null
               ? Optional.of(wanted.at())
-              : Optional.ofNullable(ownUsers.get(user(entity)))
+              : Optional.ofNullable(ownUsers.get(AclSyntax.USER_TYPE + user(entity)))
                   .or(() -> plan.ownership.of("quotas", owner(entity)));
       if (at.isPresent() && !before.equals(after)) {
         Action action =

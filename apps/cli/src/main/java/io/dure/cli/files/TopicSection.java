@@ -270,7 +270,7 @@ final class TopicSection {
   static void export(ClusterState state, Export export)
       throws ExecutionException, InterruptedException {
     var topics = state.topics(state.topicNames().stream().filter(export::includes).toList());
-    export.requireAll(topics);
+    export.checkFailures(topics);
     export.open("topics", state.hidingTopics(export.prefixes()));
     topics
         .found()

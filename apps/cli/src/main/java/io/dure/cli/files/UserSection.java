@@ -38,9 +38,6 @@ final class UserSection {
 
   private final Map<String, Declared> declared = new TreeMap<>();
 
-  /** The users that the files cover, whether they declare or remove them. */
-  final Map<String, Location> own = new HashMap<>();
-
   final Map<String, Change> removed = new HashMap<>();
 
   UserSection(ResourceFiles files, AclSection acls, QuotaSection quotas, Problems problems) {
@@ -63,6 +60,10 @@ final class UserSection {
           quotas.add(QuotaSection.ofUser(name), user);
           declared.put(name, new Declared(user.at(), user.get(PASSWORD_FILE).map(Yaml::path)));
         });
+  }
+
+  void claim(Ownership ownership) {
+    declared.forEach((name, user) -> ownership.claimUser(AclSyntax.USER_TYPE + name, user.at()));
   }
 
   /**
@@ -100,18 +101,18 @@ final class UserSection {
                 acls.added.keySet().stream())
             .map(Acl::principal)
             .collect(Collectors.toSet());
-    Set<String> names = new TreeSet<>(actual.keySet());
-    names.addAll(declared.keySet());
-    for (String name : names) {
+    for (String name : new TreeSet<>(actual.keySet())) {
       String principal = AclSyntax.USER_TYPE + name;
       Optional<Location> at =
           plan.ownership.of("users", name).or(() -> members.ownerOfUser(principal));
-      if (at.isEmpty()) {
+      if (at.isEmpty() || declared.containsKey(name) || members.isDeclared(principal)) {
         continue;
-      } else if (declared.containsKey(name)) {
-        own.put(name, at.get());
-      } else if (!members.isDeclared(principal) && !keeping.contains(principal)) {
-        own.put(name, at.get());
+      } else if (keeping.contains(principal)) {
+        plan.warnings.add(
+            "user %s is not in the files, but keeps its password and its other ACLs; to remove them, run %s"
+                .formatted(name, plan.state.cluster.command("user delete " + name)));
+      } else {
+        plan.ownership.claimUser(principal, at.get());
         Change change = plan.add(Action.REMOVE, "user", name, at.get());
         if (plan.state.cluster.settings().loginName().equals(Optional.of(name))) {
           change.reject("this command is authenticated as that user");
@@ -148,6 +149,7 @@ final class UserSection {
     var acls = new LinkedHashSet<>(state.acls());
     var roles = new HashMap<String, String>();
     for (TeamReport team : teams) {
+      export.addTeam(team.team());
       for (TeamMember member : team.members()) {
         member.role().acls(team.team(), member.principal()).forEach(acls::remove);
         String name = AclSection.user(member.principal());
@@ -169,7 +171,7 @@ final class UserSection {
           String resource = AclSection.name(acl.resource());
           var grant = new Grant(use.operation, Grant.pattern(use.type, resource));
           if (acl.equals(grant.acl(acl.principal(), Acl.ANY_HOST, PermissionType.ALLOW))
-              && export.isTogether(owner, resource)) {
+              && export.isTogether(owner, export.ownerOfAcl(acl))) {
             resources.add(resource);
             acls.remove(acl);
           }

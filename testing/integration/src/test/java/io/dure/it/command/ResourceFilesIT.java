@@ -139,6 +139,34 @@ class ResourceFilesIT {
   }
 
   @Test
+  void declaredUserCoversItsAclsAndQuotasOutsideTeams() throws Exception {
+    apply(
+        "",
+        PAY.replace("{role: owner}", "{role: owner, admin: true}")
+            .replace("ci: {}", "ci: {consume: 9MB}"));
+    succeed("admin", "team create web");
+    succeed("admin", "topic create web.a");
+    succeed("admin", "team share web pay-api --read web.a");
+    succeed("admin", "acl add pay-api read topic *");
+    succeed("admin", "acl add CN=batch write topic legacy");
+    assertThat(reject("ci", "plan --check", PAY))
+        .contains("- acl pay-ops", "- acl pay-api", "- acl CN=batch", "- quota user ci")
+        .doesNotContain("web.a");
+    for (String options : List.of("", " --team pay", " --prefix pay-")) {
+      assertExportChangesNothing(options);
+    }
+    assertThat(withFile("admin", "plan", PAY.replace("  pay-ops: {role: owner}\n", "")).errors())
+        .contains("user pay-ops is not in the files, but keeps");
+
+    apply(" --prune --allow-loss", PAY);
+    assertSuccess(withFile("ci", "plan --check", PAY));
+    assertThat(succeed("admin", "acl list")).contains("web.a").doesNotContain("legacy");
+    Result export = assertSuccess(run("pay-api", "export"));
+    assertThat(export.out()).contains("pay.payments").doesNotContain("web.a");
+    assertThat(export.errors()).contains("omits resource web.a");
+  }
+
+  @Test
   void anyErrorPreventsAllChanges() throws Exception {
     // The first two break a team that does not exist yet.
     assertThat(reject("admin", "apply", PAY.replace("retention.ms: 30d", "retention.ms: 31d")))
