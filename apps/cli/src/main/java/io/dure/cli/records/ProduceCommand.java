@@ -344,15 +344,17 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
       // The record was not sent because an earlier record failed.
     } catch (TimeoutException e) {
       // A producer that cannot obtain a producer ID neither sends records nor times out.
+      Optional<String> full = failed ? Optional.empty() : FullTeam.explain(cluster, topic);
       tally.rejected(
           sent.number(),
           " within %d ms: %s"
-              .formatted(
-                  deliveryMs,
-                  cluster
-                      .connection()
-                      .lostMajority()
-                      .orElse("the brokers did not respond in time, and may still store it")));
+                  .formatted(
+                      deliveryMs,
+                      cluster
+                          .connection()
+                          .lostMajority()
+                          .orElse("the brokers did not respond in time, and may still store it"))
+              + full.map(it -> "\n" + it).orElse(""));
       failed = true;
       resultMs = 0;
       producer.close(Duration.ZERO);
