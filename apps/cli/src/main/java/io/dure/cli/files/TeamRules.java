@@ -6,6 +6,7 @@ import io.dure.config.TopicKeys;
 import io.dure.metadata.team.PlannedTopic;
 import io.dure.metadata.team.Team;
 import io.dure.metadata.team.TopicRule;
+import io.dure.metadata.team.TopicShape;
 import io.dure.rpc.TeamReport;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +31,14 @@ final class TeamRules {
 
   static void check(Plan plan, TeamSection teams, TopicSection topics)
       throws ExecutionException, InterruptedException {
-    Map<String, String> defaults = teams.changes.isEmpty() ? Map.of() : defaults(plan.state);
+    // The controller would add settings to a dead-letter topic that its declaration lacks.
+    boolean needsDefaults =
+        !teams.changes.isEmpty()
+            || topics.changes.stream()
+                .anyMatch(it ->
+                    it.name.startsWith(Team.DEAD_LETTERS)
+                        && Ownership.isOfTeam(it.name, teams.after.values()));
+    Map<String, String> defaults = needsDefaults ? defaults(plan.state) : Map.of();
     for (Team team : teams.after.values()) {
       int partitions =
           teams.before.get(team.name()) instanceof TeamReport report
@@ -56,6 +64,9 @@ final class TeamRules {
         if (!wanted.settings().containsKey(TopicKeys.MIN_INSYNC_REPLICAS.key())) {
           after.replace(REPLICAS, "2", "3");
         }
+        if (actual.isEmpty() && !wanted.isComplete()) {
+          after.putAll(team.settingsOfNewTopic(wanted.settings(), it -> shape(after, it)));
+        }
         // The controller checks the rules for which a default is unknown here.
         List<TopicRule> known =
             team.rules().stream()
@@ -73,6 +84,12 @@ final class TeamRules {
         change.hasNewPolicy = teams.changes.containsKey(team.name());
       }
     }
+  }
+
+  private static TopicShape shape(Map<String, String> values, Map<String, String> overrides) {
+    var all = new HashMap<>(values);
+    all.putAll(overrides);
+    return topic(all).shape();
   }
 
   private static PlannedTopic topic(Map<String, String> values) {

@@ -17,6 +17,8 @@ import io.dure.metadata.TopicOwner;
 import io.dure.metadata.TopicSettings;
 import io.dure.metadata.TwoReplicas;
 import io.dure.metadata.backup.TieredTopics;
+import io.dure.metadata.team.Team;
+import io.dure.metadata.team.TopicShape;
 import io.dure.security.Author;
 import io.dure.text.TopicTexts;
 import io.dure.wire.WireError;
@@ -62,9 +64,30 @@ public final class TopicCreations {
                   topic,
                   WireError.POLICY_VIOLATION,
                   "Excessively large number of partitions per request.")
-              : create(topic, List.of(), command.author(), command.validateOnly());
+              : create(
+                  withTeamSettings(topic), List.of(), command.author(), command.validateOnly());
         },
         CommandResult.TopicsCreated::new);
+  }
+
+  private Command.NewTopic withTeamSettings(Command.NewTopic topic) {
+    Optional<Team> team = context.image().teams().ofTopic(topic.name());
+    if (team.isEmpty() || TopicSettings.rejection(topic.configs()).isPresent()) {
+      return topic;
+    }
+    int replicas = Math.max(1, requestedFactor(topic));
+    var configs = new HashMap<>(topic.configs());
+    team.get()
+        .settingsOfNewTopic(
+            overrides(topic), it -> new TopicShape(1, replicas, context.effectiveSettings(it)))
+        .forEach((key, value) -> configs.put(key, Optional.of(value)));
+    return new Command.NewTopic(
+        topic.id(),
+        topic.name(),
+        topic.partitions(),
+        topic.replicationFactor(),
+        topic.assignments(),
+        configs);
   }
 
   /** Creates a topic and appends {@code companions} in the same batch. */

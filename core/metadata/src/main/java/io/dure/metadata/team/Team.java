@@ -1,11 +1,15 @@
 package io.dure.metadata.team;
 
+import io.dure.config.TopicKeys;
 import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -69,6 +73,29 @@ public record Team(String name, String prefix, List<TopicRule> rules, Limits lim
   }
 
   /**
+   * Returns the settings of a new topic. A dead-letter topic is created for its queue, so it gets
+   * the value of each rule that its default would break, which is the nearest that is allowed.
+   *
+   * @param requested valid settings
+   * @param shapeOf returns the topic that has the given settings of its own
+   */
+  public Map<String, String> settingsOfNewTopic(
+      Map<String, String> requested, Function<Map<String, String>, TopicShape> shapeOf) {
+    var settings = new HashMap<>(requested);
+    if (TopicKeys.DEAD_LETTER_QUEUE.get(requested)) {
+      for (TopicRule rule : rules) {
+        if (rule.isOnSetting()
+            && !requested.containsKey(rule.key())
+            && !rule.value().contains("compact")
+            && !rule.allows(shapeOf.apply(settings))) {
+          settings.put(rule.key(), rule.value());
+        }
+      }
+    }
+    return settings;
+  }
+
+  /**
    * Returns why a topic must not be created or changed like this. A topic that is older than a rule
    * may keep breaking it, as long as the change does not make that worse.
    *
@@ -82,9 +109,14 @@ public record Team(String name, String prefix, List<TopicRule> rules, Limits lim
                 "%s, but topic '%s' would have %s"
                     .formatted(rule.text(), topic, rule.actual(after)))
             .toList();
+    String remedy =
+        before.isEmpty() && after.settings().get(TopicKeys.DEAD_LETTER_QUEUE)
+            ? " Create this dead-letter topic with values that satisfy the rules, or declare them under topics in the team's file."
+            : "";
     return broken.isEmpty()
         ? Optional.empty()
-        : Optional.of("Team '%s' requires %s.".formatted(name, String.join("; and ", broken)));
+        : Optional.of(
+            "Team '%s' requires %s.%s".formatted(name, String.join("; and ", broken), remedy));
   }
 
   /** Returns why the team cannot have {@code added} more partitions. */

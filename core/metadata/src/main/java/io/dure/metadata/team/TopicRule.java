@@ -77,6 +77,10 @@ public record TopicRule(String key, Operator operator, String value) {
     return Settings.find(Scope.TOPIC, key);
   }
 
+  boolean isOnSetting() {
+    return setting(key).isPresent();
+  }
+
   /** Returns the rule as {@link #parse} accepts it. */
   public String text() {
     return key + operator.symbol + Units.format(key, value);

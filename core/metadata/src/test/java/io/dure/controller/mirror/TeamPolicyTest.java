@@ -128,6 +128,19 @@ class TeamPolicyTest {
   }
 
   @Test
+  void deadLetterTopicGetsTheNearestAllowedSettings() {
+    define(9, "retention.ms<=1d", "retention.ms<=3d", "max.message.bytes<=1GiB", "replicas>=3");
+    String flag = "errors.deadletterqueue.group.enable";
+
+    accept(create("dlq.web.a", -1, -1, Map.of(flag, "true"), false));
+
+    assertThat(cluster.topic("dlq.web.a").configs())
+        .isEqualTo(Map.of(flag, "true", RETENTION, "86400000"));
+    reject(create("dlq.web.b", -1, -1, Map.of(flag, "true", RETENTION, "-1"), false), "unlimited");
+    reject(create("dlq.web.b", -1, 1, Map.of(flag, "true"), false), "Create this dead-letter");
+  }
+
+  @Test
   void changesMustSatisfyTheRules() {
     define(9, "replicas>=3", "partitions<=2", "retention.ms<=1d");
     accept(create("web.a", 2, 3, VALID, false));

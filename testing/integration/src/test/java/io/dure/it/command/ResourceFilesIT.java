@@ -167,6 +167,22 @@ class ResourceFilesIT {
   }
 
   @Test
+  void deadLetterTopicSatisfiesTheRules() throws Exception {
+    String yaml = PAY.replace("30d", "3d").replace("replicas: 1", "retention.ms: 1d");
+    apply("", yaml);
+    assertSuccess(withFile("ci", "plan --check", yaml));
+    succeed("pay-ops", "queue create pay.other --topic pay.jobs");
+    assertThat(succeed("admin", "config get topic dlq.pay.other")).contains("3d");
+    assertThat(
+            reject(
+                "admin",
+                "apply",
+                yaml.replace("pay.mail", "pay.new")
+                    .replace("topics:\n", "topics:\n  dlq.pay.new: {}\n")))
+        .contains("topic 'dlq.pay.new' would have retention.ms=7d");
+  }
+
+  @Test
   void anyErrorPreventsAllChanges() throws Exception {
     // The first two break a team that does not exist yet.
     assertThat(reject("admin", "apply", PAY.replace("retention.ms: 30d", "retention.ms: 31d")))
