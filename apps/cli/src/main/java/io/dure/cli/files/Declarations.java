@@ -3,6 +3,8 @@ package io.dure.cli.files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 
 /** Everything that the files declare. The constructor finds the errors that need no cluster. */
 final class Declarations {
@@ -16,6 +18,9 @@ final class Declarations {
   private final QuotaSection quotas;
   private final UserSection users;
 
+  /** The first section that needs permissions on the cluster. */
+  private final Optional<Location> access;
+
   Declarations(ResourceFiles files) {
     var problems = new Problems();
     ownership = new Ownership(files, problems);
@@ -28,6 +33,10 @@ final class Declarations {
     quotas = new QuotaSection(files, problems);
     users = new UserSection(files, acls, quotas, problems);
     problems.requireNone();
+    access =
+        Stream.of("users", "members", "acls", "quotas")
+            .flatMap(key -> files.with(key).stream().map(it -> it.required(key).at()))
+            .findFirst();
     users.claim(ownership);
     members.claim(ownership);
   }
@@ -49,10 +58,20 @@ final class Declarations {
     queues.complete(plan, topics);
     topics.compare(plan);
     schemas.compare(plan);
-    members.compare(plan, teams, acls);
-    acls.compare(plan, teams);
-    users.compare(plan, members, acls, clientFiles);
-    quotas.compare(plan);
+    try {
+      members.compare(plan, teams, acls);
+      acls.compare(plan, teams);
+      users.compare(plan, members, acls, clientFiles);
+      quotas.compare(plan);
+    } catch (ExecutionException e) {
+      if (!(e.getCause() instanceof ClusterAuthorizationException) || access.isEmpty()) {
+        throw e;
+      }
+      throw access
+          .get()
+          .error(
+              "users, members, acls and quotas can be compared only with DESCRIBE and DESCRIBE_CONFIGS on the cluster; move these keys to a file that an administrator applies");
+    }
     queues.compare(plan, topics);
     plan.problems.requireNone();
     TeamRules.check(plan, teams, topics);

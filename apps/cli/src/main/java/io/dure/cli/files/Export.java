@@ -169,7 +169,9 @@ final class Export {
           document.put(section, Objects.requireNonNullElse(content, isList ? List.of() : Map.of()));
         }
       }
-      all.add(document);
+      if (!document.isEmpty() || all.isEmpty()) {
+        all.add(document);
+      }
     });
     return all;
   }

@@ -69,7 +69,7 @@ public final class ExportCommand implements Callable<Integer> {
     }
     if (!export.hidden().isEmpty()) {
       warn(
-          "the user may not see everything under %s, so the export ignores undeclared resources there"
+          "an ACL may hide resources under %s from this user, so the export has the key ignore, which keeps --prune from removing them; delete that key once the file is known to be complete"
               .formatted(String.join(" and ", export.hidden())));
     }
     TerminalOutput output = TerminalOutput.standard();

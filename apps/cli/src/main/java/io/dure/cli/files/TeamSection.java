@@ -23,8 +23,9 @@ import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 
 /**
- * The key {@code team}. A mapping defines the team. A name only says whose resources the document
- * has, and creates the team without limits if no file defines it and it does not exist.
+ * The key {@code team}. A mapping with more than a name defines the team. A name only says whose
+ * resources the document has, and creates the team without limits if no file defines it and it does
+ * not exist.
  */
 final class TeamSection {
   private static final List<String> KEYS =
@@ -48,7 +49,7 @@ final class TeamSection {
         Yaml team = document.required("team");
         String name = nameOf(document).orElseThrow();
         documents.computeIfAbsent(name, _ -> new ArrayList<>()).add(document);
-        if (team.value() instanceof Yaml.Text) {
+        if (isNameAlone(team)) {
           locations.putIfAbsent(name, team.at());
         } else if (defined.putIfAbsent(name, parse(name, team)) == null) {
           locations.put(name, team.at());
@@ -64,6 +65,10 @@ final class TeamSection {
     return document
         .get("team")
         .map(it -> (it.value() instanceof Yaml.Entries ? it.required("name") : it).text());
+  }
+
+  static boolean isNameAlone(Yaml team) {
+    return team.value() instanceof Yaml.Text || team.entries().size() == 1;
   }
 
   private static Team parse(String name, Yaml team) {
@@ -177,6 +182,9 @@ final class TeamSection {
   static void export(TeamReport report, Export export) {
     Map<String, Object> team = object("name", report.team().name());
     team.putAll(fields(report.team()));
+    if (team.size() == 1) {
+      team.put("require", List.of()); // a name alone would not define the team
+    }
     export.addDocument(report.team().prefix(), object("team", team));
   }
 }

@@ -136,6 +136,15 @@ class ResourceFilesTest {
     assertThat(topics(Optional.of("prod"))).isEqualTo(TOPICS);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"a|true", "{name: a}|true", "{name: a, require: []}|false"})
+  void nameAloneDoesNotDefineATeam(String team, boolean isAlone) throws IOException {
+    Yaml document = YamlReader.read(write("a.yaml", "team: " + team)).getFirst();
+    assertThat(TeamSection.isNameAlone(document.required("team"))).isEqualTo(isAlone);
+  }
+
   @Test
   void prefixIsClaimedOnlyForSectionsWithAValue() throws IOException {
     write("a.yaml", "prefixes: [a.]\nignore: [a.app-*]\ntopics: {}\nqueues:\n");

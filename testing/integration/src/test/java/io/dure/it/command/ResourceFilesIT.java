@@ -164,6 +164,11 @@ class ResourceFilesIT {
     Result export = assertSuccess(run("pay-api", "export"));
     assertThat(export.out()).contains("pay.payments").doesNotContain("web.a");
     assertThat(export.errors()).contains("omits resource web.a");
+    assertThat(export.out()).doesNotContain("--- {}");
+    assertThat(reject("pay-ops", "plan", PAY)).contains("pay.yaml:7: users, members");
+    assertThat(apply("", "team: {name: pay}")).isEqualTo("no changes\n");
+    assertThat(apply("", "team: {name: pay, require: []}")).contains("storage 1GiB -> (not set)");
+    assertExportChangesNothing(" --team pay");
   }
 
   @Test
@@ -172,7 +177,7 @@ class ResourceFilesIT {
     apply("", yaml);
     assertSuccess(withFile("ci", "plan --check", yaml));
     succeed("pay-ops", "queue create pay.other --topic pay.jobs");
-    assertThat(succeed("admin", "config get topic dlq.pay.other")).contains("3d");
+    assertThat(succeed("admin", "export --prefix pay.other")).contains("3d");
     assertThat(
             reject(
                 "admin",
