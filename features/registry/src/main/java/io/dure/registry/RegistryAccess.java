@@ -71,6 +71,17 @@ final class RegistryAccess {
         () -> Optional.of(new Denial(WireError.TOPIC_AUTHORIZATION_FAILED, failure.message())));
   }
 
+  /**
+   * Returns whether a subject counts toward the sender's share of the memory. The owner of a schema
+   * is not stored, so this is every subject that the sender may write. If it may write all topics,
+   * as on a cluster without ACLs, only the request's subject counts.
+   */
+  static boolean isOwn(String subject, RegistryRequest<?> request, Access access) {
+    return Requests.subjectOf(request).equals(Optional.of(subject))
+        || (access.allowsQuietly(WRITE, ResourceType.TOPIC, Requests.topicOf(subject))
+            && !access.allowsQuietly(WRITE, ResourceType.TOPIC, "*"));
+  }
+
   /** Returns the audit entry, or empty if the request has changed nothing. */
   static Optional<String> entry(RegistryRequest<?> request, RegistryResponse response) {
     return switch (response) {

@@ -76,6 +76,7 @@ final class RegistryHost implements LeadershipListener {
             it ->
                 access.allowsQuietly(
                     AclOperation.DESCRIBE, ResourceType.TOPIC, Requests.topicOf(it)),
+            it -> RegistryAccess.isOwn(it, call.request(), access),
             cluster.nowMs() + RegistryCall.QUEUE_WAIT_MS),
         reply ->
             done.accept(

@@ -33,6 +33,9 @@ public final class Registry {
   /** The heap of a waiting request, without its schema. */
   private static final int WAITING_BYTES = 1_000;
 
+  /** A sender with more than this fraction (1/n) of the budget is the first to be rejected. */
+  private static final int LARGE_SHARE = 4;
+
   public sealed interface Command extends CoordinatorCommand<Reply> {}
 
   /**
@@ -40,10 +43,16 @@ public final class Registry {
    *
    * @param client identifies the sender's place in the queues
    * @param mayDescribe whether the sender may describe a subject; called on any thread
+   * @param isOwn whether a subject counts toward the sender's share of the memory; called on any
+   *     thread
    * @param deadlineMs the monotonic time after which its job is not started
    */
   public record Call(
-      RegistryRequest<?> request, String client, Predicate<String> mayDescribe, long deadlineMs)
+      RegistryRequest<?> request,
+      String client,
+      Predicate<String> mayDescribe,
+      Predicate<String> isOwn,
+      long deadlineMs)
       implements Command {
     @Override
     public String toString() {
@@ -191,8 +200,24 @@ public final class Registry {
               call,
               plans,
               WAITING_BYTES + schemaBytes,
-              () -> planner.plan(request, call.mayDescribe())));
+              () -> withinShare(call, planner.plan(request, call.mayDescribe()))));
     }
+  }
+
+  /** Keeps the end of the budget for the other users if one has filled it. Runs in a job. */
+  private Plan withinShare(Call call, Plan plan) {
+    long growth = plan.records().isEmpty() || !Requests.adds(call.request()) ? 0 : growthOf(plan);
+    if (growth == 0
+        || !memory.isNearlyFull(growth)
+        || state.heapBytesOf(call.isOwn()) <= memory.limitBytes() / LARGE_SHARE) {
+      return plan;
+    }
+    return new Plan(
+        new Failure(
+            Failure.STORE_FAILED,
+            "The registry is nearly full, and this subject or the others that this user may write"
+                + " take more than a quarter of it. "
+                + Budget.REGISTRY.advice()));
   }
 
   private void enqueue(Job job) {

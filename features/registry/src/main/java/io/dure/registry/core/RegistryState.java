@@ -22,6 +22,7 @@ import java.util.SequencedCollection;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -187,6 +188,21 @@ final class RegistryState {
 
   static long heapBytes(RecordKey key) {
     return ENTRY_BYTES + StoredSchema.heapBytes(key.subject());
+  }
+
+  /** Estimates the heap of some subjects, as if they shared no schema with each other. */
+  long heapBytesOf(Predicate<String> subjects) {
+    long bytes = 0;
+    for (Version each : versions.values()) {
+      if (subjects.test(each.subject())) {
+        bytes += heapBytes(each.key()) + StoredSchema.heapBytes(each.schema().content);
+      }
+    }
+    return bytes
+        + settings.keySet().stream()
+            .filter(it -> subjects.test(it.subject()))
+            .mapToLong(RegistryState::heapBytes)
+            .sum();
   }
 
   /** Returns the tombstones that delete a key. The usual spelling is the last. */

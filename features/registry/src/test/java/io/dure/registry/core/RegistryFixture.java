@@ -32,6 +32,7 @@ final class RegistryFixture {
   final MemoryBudget parsing = MemoryBudget.unlimited();
   Predicate<String> mayDescribe = _ -> true;
   String client = "";
+  Predicate<String> isOwn = _ -> false;
   long nowMs;
   Registry registry = new Registry("topic", false, memory, parsing);
   private long tickets;
@@ -78,7 +79,7 @@ final class RegistryFixture {
   }
 
   long send(RegistryRequest<?> request) {
-    decide(++tickets, new Registry.Call(request, client, mayDescribe, nowMs + 4_000));
+    decide(++tickets, new Registry.Call(request, client, mayDescribe, isOwn, nowMs + 4_000));
     return tickets;
   }
 

@@ -110,6 +110,23 @@ class RegistryJobsTest {
   }
 
   @Test
+  void senderThatFillsTheRegistryLeavesRoomForOthers() {
+    f.memory.setLimitBytes(100_000);
+    f.isOwn = it -> it.startsWith("pay.");
+    int count = 0;
+    while (code(f.tryRegister("pay." + count, avro("f" + count))) == 0) {
+      count++;
+    }
+    assertThat(((Failure) f.tryRegister("pay.x", avro("x"))).message()).contains("a quarter");
+    assertThat(f.register("pay.0", avro("f0")).id()).isEqualTo(1);
+
+    f.isOwn = it -> it.startsWith("web.");
+    for (int i = 0; i < 10; i++) {
+      assertThat(code(f.tryRegister("web." + i, avro("g" + i)))).isZero();
+    }
+  }
+
+  @Test
   void waitingRequestsAreLimitedByTheBudget() {
     f.memory.setLimitBytes(100_000);
     for (int i = 0; i < 200; i++) {
