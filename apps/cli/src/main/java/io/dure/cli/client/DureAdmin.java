@@ -126,8 +126,8 @@ public final class DureAdmin {
   }
 
   private <R> R send(String address, AdminRequest<R> request, int waitMs) throws IOException {
-    KafkaExchange exchange =
-        idle.remove(address) instanceof KafkaExchange kept ? kept : open(address);
+    KafkaExchange kept = idle.remove(address);
+    KafkaExchange exchange = kept != null ? kept : open(address);
     boolean isKept = false;
     try {
       exchange.socket().setSoTimeout(Math.max(1, waitMs));

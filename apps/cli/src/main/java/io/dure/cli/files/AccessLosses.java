@@ -70,12 +70,12 @@ final class AccessLosses {
     for (AclChange.Warning warning :
         Stream.concat(adding.warnings().stream(), removing.warnings().stream()).toList()) {
       String resource = AclSyntax.resource(warning.acl().resource());
-      if (warning.kind() == AclChange.Kind.CLOSES
-          && acls.added.get(warning.acl()) instanceof Change change) {
-        change.loses("closes " + resource + ", which is now open to all users");
-      } else if (warning.kind() == AclChange.Kind.OPENS
-          && acls.removed.get(warning.acl()) instanceof Change change) {
-        change.loses("opens " + resource + " to all users");
+      if (warning.kind() == AclChange.Kind.CLOSES) {
+        Objects.requireNonNull(acls.added.get(warning.acl()))
+            .loses("closes " + resource + ", which is now open to all users");
+      } else if (warning.kind() == AclChange.Kind.OPENS) {
+        Objects.requireNonNull(acls.removed.get(warning.acl()))
+            .loses("opens " + resource + " to all users");
       }
     }
     if (restrictions.isEmpty() && users.removed.isEmpty()) {

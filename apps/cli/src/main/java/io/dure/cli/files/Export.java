@@ -11,10 +11,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -28,9 +28,9 @@ final class Export {
   private final Map<String, Map<String, List<Object>>> lists = new HashMap<>();
   private final Map<String, String> members = new HashMap<>();
   private final List<Team> teams = new ArrayList<>();
-  private final SortedSet<String> omitted = new TreeSet<>();
+  private final NavigableSet<String> omitted = new TreeSet<>();
   private final List<String> sections = new ArrayList<>();
-  private final SortedSet<String> hidden = new TreeSet<>();
+  private final NavigableSet<String> hidden = new TreeSet<>();
 
   void addDocument(String prefix, Map<String, Object> head) {
     documents.putIfAbsent(prefix, head);
@@ -138,11 +138,11 @@ final class Export {
         });
   }
 
-  SortedSet<String> omitted() {
+  NavigableSet<String> omitted() {
     return omitted;
   }
 
-  SortedSet<String> hidden() {
+  NavigableSet<String> hidden() {
     return hidden;
   }
 

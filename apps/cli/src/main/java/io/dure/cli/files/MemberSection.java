@@ -64,7 +64,8 @@ final class MemberSection {
     }
     var member =
         new Declared(role.at(), new TeamMember(principal, team, role.parse(TeamRole::parse)));
-    if (declared.putIfAbsent(principal, member) instanceof Declared first) {
+    Declared first = declared.putIfAbsent(principal, member);
+    if (first != null) {
       throw role.at()
           .error("%s already has a role at %s".formatted(AclSyntax.user(principal), first.at()));
     }

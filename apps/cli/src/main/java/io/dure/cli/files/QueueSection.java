@@ -21,10 +21,10 @@ import io.dure.config.ShareKeys;
 import io.dure.text.Units;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
@@ -53,7 +53,7 @@ final class QueueSection {
           "start", START,
           "dead-letter-topic", DEAD_LETTERS);
 
-  private record Declared(Location at, SortedSet<String> topics, Map<String, String> settings) {}
+  private record Declared(Location at, NavigableSet<String> topics, Map<String, String> settings) {}
 
   private final Map<String, Declared> declared = new TreeMap<>();
 

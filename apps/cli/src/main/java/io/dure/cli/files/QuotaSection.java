@@ -63,9 +63,9 @@ final class QuotaSection {
     for (QuotaKind kind : QuotaKind.values()) {
       item.get(AclSyntax.word(kind)).ifPresent(it -> limits.put(kind.key(), it.parse(kind::parse)));
     }
-    if (!limits.isEmpty()
-        && declared.putIfAbsent(entity, new Declared(item.at(), limits))
-            instanceof Declared first) {
+    Declared first =
+        limits.isEmpty() ? null : declared.putIfAbsent(entity, new Declared(item.at(), limits));
+    if (first != null) {
       throw item.at()
           .error(
               "the quota of %s is already declared at %s"
@@ -143,7 +143,8 @@ final class QuotaSection {
   static Map<String, String> fields(Map<String, Double> limits) {
     var fields = new LinkedHashMap<String, String>();
     for (QuotaKind kind : QuotaKind.values()) {
-      if (limits.get(kind.key()) instanceof Double limit) {
+      Double limit = limits.get(kind.key());
+      if (limit != null) {
         String number = BigDecimal.valueOf(limit).stripTrailingZeros().toPlainString();
         fields.put(AclSyntax.word(kind), Units.format(kind.key(), number));
       }

@@ -13,9 +13,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  *
  * @param profiles the names of all profiles in the files
  */
-record ResourceFiles(List<Yaml> documents, SortedSet<String> profiles) {
+record ResourceFiles(List<Yaml> documents, NavigableSet<String> profiles) {
   private static final List<String> KEYS =
       List.of(
           "team",
@@ -120,7 +120,8 @@ record ResourceFiles(List<Yaml> documents, SortedSet<String> profiles) {
               .entries()
               .forEach((name, entry) ->
                   problems.attempt(() -> {
-                    if (seen.putIfAbsent(name, entry) instanceof Yaml first) {
+                    Yaml first = seen.putIfAbsent(name, entry);
+                    if (first != null) {
                       throw entry.at().error(name + " is already declared at " + first.at());
                     }
                     action.accept(name, entry);

@@ -89,8 +89,8 @@ final class SchemaSection {
                 oneOf(
                     it,
                     "NONE|BACKWARD|FORWARD|FULL|BACKWARD_TRANSITIVE|FORWARD_TRANSITIVE|FULL_TRANSITIVE"));
-    if (declared.putIfAbsent(subject, new Declared(entry.at(), schema, level))
-        instanceof Declared first) {
+    Declared first = declared.putIfAbsent(subject, new Declared(entry.at(), schema, level));
+    if (first != null) {
       throw entry
           .at()
           .error("the subject %s is already declared at %s".formatted(subject, first.at()));
@@ -148,7 +148,8 @@ final class SchemaSection {
   }
 
   private void addAfterReferences(String subject, Set<String> order, Set<String> visited) {
-    if (declared.get(subject) instanceof Declared it && visited.add(subject)) {
+    Declared it = declared.get(subject);
+    if (it != null && visited.add(subject)) {
       it.schema()
           .references()
           .forEach(reference -> addAfterReferences(reference.subject(), order, visited));
@@ -265,8 +266,8 @@ final class SchemaSection {
       var references = new ArrayList<Map<String, Object>>();
       for (Reference it : schema.references()) {
         references.add(object("name", it.name(), "subject", it.subject()));
-        if (!(latest.get(it.subject()) instanceof Entry target
-            && target.version() == it.version())) {
+        Entry target = latest.get(it.subject());
+        if (target == null || target.version() != it.version()) {
           references.getLast().put("version", it.version());
         }
       }

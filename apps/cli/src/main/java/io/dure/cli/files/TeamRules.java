@@ -40,10 +40,8 @@ final class TeamRules {
                         && Ownership.isOfTeam(it.name, teams.after.values()));
     Map<String, String> defaults = needsDefaults ? defaults(plan.state) : Map.of();
     for (Team team : teams.after.values()) {
-      int partitions =
-          teams.before.get(team.name()) instanceof TeamReport report
-              ? report.partitions()
-              : count(plan.state, team);
+      TeamReport report = teams.before.get(team.name());
+      int partitions = report != null ? report.partitions() : count(plan.state, team);
       for (Change change : topics.changes) {
         if (!team.ownsTopic(change.name)) {
           continue;
@@ -116,7 +114,8 @@ final class TeamRules {
       var probe = new NewTopic(name, Optional.empty(), Optional.empty());
       var result =
           state.admin.createTopics(List.of(probe), new CreateTopicsOptions().validateOnly(true));
-      if (OptionalDetails.await(result.config(name)).orElse(null) instanceof Config config) {
+      Config config = OptionalDetails.await(result.config(name)).orElse(null);
+      if (config != null) {
         config.entries().stream()
             .filter(it -> it.value() != null)
             .forEach(it -> defaults.put(it.name(), it.value()));

@@ -125,7 +125,8 @@ final class TeamSection {
         plan.requireOnCluster(change, AclOperation.ALTER);
         definitions.add(change, () -> client.change(new TeamChange.Define(actual, wanted)));
         changes.put(name, change);
-        if (before.get(name) instanceof TeamReport report) {
+        TeamReport report = before.get(name);
+        if (report != null) {
           addStorageLoss(change, report, wanted);
         }
       }
@@ -133,7 +134,8 @@ final class TeamSection {
   }
 
   private Optional<String> conflict(Team team) {
-    if (after.get(team.name()) instanceof Team actual && !actual.prefix().equals(team.prefix())) {
+    Team actual = after.get(team.name());
+    if (actual != null && !actual.prefix().equals(team.prefix())) {
       return Optional.of("Its prefix is %s, and cannot be changed.".formatted(actual.prefix()));
     }
     return after.values().stream()

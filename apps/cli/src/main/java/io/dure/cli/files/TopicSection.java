@@ -65,7 +65,8 @@ final class TopicSection {
                     "invalid topic name '%s'; use up to 249 letters, digits, '.', '_' and '-'"
                         .formatted(name));
           }
-          if (similar.put(name.replace('.', '_'), name) instanceof String other) {
+          String other = similar.put(name.replace('.', '_'), name);
+          if (other != null) {
             throw topic
                 .at()
                 .error(
@@ -145,7 +146,8 @@ final class TopicSection {
     locations.forEach((name, at) -> {
       Declared wanted = declared.get(name);
       ClusterState.Topic actual = existing.get(name);
-      if (topics.failures().get(name) instanceof ExecutionException failure) {
+      ExecutionException failure = topics.failures().get(name);
+      if (failure != null) {
         String grant = RequiredAccess.grant("describe-configs topic", name);
         plan.problems.add(at.error("topic " + name + ": " + plan.state.describe(failure, grant)));
       } else if (wanted == null) {

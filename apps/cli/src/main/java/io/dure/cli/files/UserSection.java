@@ -107,7 +107,8 @@ final class UserSection {
           plan.ownership.of("users", name).or(() -> members.ownerOfUser(principal));
       if (at.isEmpty() || declared.containsKey(name) || members.isDeclared(principal)) {
         continue;
-      } else if (keeping.contains(principal)) {
+      }
+      if (keeping.contains(principal)) {
         plan.warnings.add(
             "user %s is not in the files, but keeps its password and its other ACLs; to remove them, run %s"
                 .formatted(name, plan.state.cluster.command("user delete " + name)));

@@ -127,7 +127,10 @@ final class YamlReader {
       var entry = new Yaml(at, value(tuple.getValueNode()));
       if (key.isPlain() && key.getValue().equals("<<")) {
         merged.addAll(entry.items());
-      } else if (entries.putIfAbsent(key.getValue(), entry) instanceof Yaml first) {
+        continue;
+      }
+      Yaml first = entries.putIfAbsent(key.getValue(), entry);
+      if (first != null) {
         throw at.error(
             "duplicate key %s; see line %d".formatted(key.getValue(), first.at().line()));
       }
