@@ -11,35 +11,31 @@ import io.dure.broker.request.RequestContext;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicOwner;
 import io.dure.runtime.loop.Loop;
+import io.dure.runtime.team.ViolationLog;
 import io.dure.wire.WireError;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Automatically creates missing topics that a client requests, and internal topics on first use.
  * Callers check the image afterward, because another node may have created the topic concurrently.
  */
 public final class TopicCreation {
-  private static final Logger LOG = LoggerFactory.getLogger(TopicCreation.class);
   private static final int MAX_WAIT_MS = 10_000;
-  private static final int WARNING_INTERVAL_MS = 10_000;
 
-  private final AtomicLong nextWarningMs = new AtomicLong(Long.MIN_VALUE);
   private final Cluster cluster;
   private final BrokerSettings settings;
   private final ControllerForwarder forwarder;
   private final CreateTopicsApi api;
   private final AuditTrail audit;
+  private final ViolationLog violationLog = new ViolationLog();
 
   public TopicCreation(Cluster cluster, BrokerSettings settings, Rng rng, AuditTrail audit) {
     this.audit = audit;
@@ -92,7 +88,7 @@ public final class TopicCreation {
               .filter(it -> cluster.image().teams().ofTopic(it.name()).isPresent())
               .forEach(it -> {
                 violations.add(it.name());
-                logViolation(it);
+                violationLog.onRejected(it.name(), it.errorMessage(), cluster.nowMs());
               });
           var entries = new Entries();
           response.topics().stream()
@@ -102,15 +98,6 @@ public final class TopicCreation {
           Runnable next = () -> awaitTopics(names, existing(response), deadlineMs, context, once);
           audit.writeThen(context.actor(), entries, () -> context.loop().run(next));
         });
-  }
-
-  /** A Metadata response has no room for the reason. Clients retry, so most are not logged. */
-  private void logViolation(CreatableTopicResult topic) {
-    long nowMs = cluster.nowMs();
-    long dueMs = nextWarningMs.get();
-    if (nowMs >= dueMs && nextWarningMs.compareAndSet(dueMs, nowMs + WARNING_INTERVAL_MS)) {
-      LOG.warn("Topic {} was not created automatically. {}", topic.name(), topic.errorMessage());
-    }
   }
 
   /** Attempts to create the offsets topic for the broker itself, unless it exists. */
