@@ -168,7 +168,7 @@ public final class CaCommand {
                 .orElseThrow(() ->
                     new CommandException(
                         ("%s contains no certificates%nIf it refers to a certificate file"
-                                + " (ssl.truststore.location), specify that file instead.")
+                                + " (ssl.truststore.location or ssl.ca.location), specify that file instead, such as USER-ca.pem for USER.kcat and USER.env.")
                             .formatted(file)));
         // Copy first to preserve the permissions, because the file may contain a password.
         Path fresh = real.resolveSibling(real.getFileName() + ".new");
