@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 /** {@code dure schema show}: prints a schema, and describes it on standard error. */
 @Command(
     name = "show",
-    description = "Print a version of a subject. A number instead of the subject is a schema ID.")
+    description = "Print a version of a subject. A number that names no topic is a schema ID.")
 final class SchemaShowCommand implements Callable<Integer> {
   private static final int MAX_LINE_CHARS = 80;
   private static final int MAX_INDENT_CHARS = 40;
@@ -91,13 +91,14 @@ final class SchemaShowCommand implements Callable<Integer> {
   }
 
   private Entry find(RegistryClient registry) throws Exception {
-    if (target.name.matches("\\d{1,9}") && version.isEmpty()) {
+    String subject = target.subject();
+    if (subject.matches("\\d{1,9}") && version.isEmpty()) {
       var byId = new RegistryQuery.GetById(Integer.parseInt(target.name), Optional.empty(), false);
       return registry
           .find(byId, Entry.class)
+          .or(() -> registry.latest(subject))
           .orElseThrow(() -> new CommandException("no schema has the ID " + target.name));
     }
-    String subject = target.subject();
     String missing = version.map(it -> "has no version " + it).orElse("does not exist");
     return registry
         .version(subject, version.orElse(RegistryRequest.LATEST))

@@ -3,6 +3,7 @@ package io.dure.cli.schema;
 import io.dure.admin.RegistryClient;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.Topics;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -27,19 +28,17 @@ final class SubjectOptions {
    * is the one that serializers use.
    */
   String subject() throws ExecutionException, InterruptedException {
-    if (hasSuffix(name)) {
-      return name;
+    Set<String> topics;
+    try (Admin admin = cluster.connection().admin()) {
+      topics = Topics.names(admin);
     }
     String ofValues = name + "-value";
-    if (exists(ofValues)) {
-      return ofValues;
+    if (hasSuffix(name)) {
+      // If both are topics, api-key is the only way to name the subject of the keys of api.
+      boolean isSubject = topics.contains(name.substring(0, name.lastIndexOf('-')));
+      return topics.contains(name) && !isSubject ? ofValues : name;
     }
-    if (exists(name)) {
-      return name;
-    }
-    try (Admin admin = cluster.connection().admin()) {
-      return Topics.names(admin).contains(name) ? ofValues : name;
-    }
+    return topics.contains(name) || exists(ofValues) ? ofValues : name;
   }
 
   static boolean hasSuffix(String subject) {

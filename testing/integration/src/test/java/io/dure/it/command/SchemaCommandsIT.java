@@ -80,6 +80,22 @@ class SchemaCommandsIT {
   }
 
   @Test
+  void nameOfATopicAlwaysMeansTheSubjectOfItsValues() throws Exception {
+    try (var cluster = ClusterFork.start(1, directory)) {
+      bootstrap = cluster.bootstrap();
+      Files.writeString(directory.resolve("v1.avsc"), ORDER.formatted(""));
+      assertSuccess(dure("schema register late v1.avsc"));
+
+      for (String topic : List.of("late", "api-key", "2024")) {
+        assertSuccess(dure("topic create " + topic));
+        assertThat(dure("schema register " + topic + " v1.avsc").out())
+            .startsWith("registered " + topic + "-value version 1");
+      }
+      assertThat(dure("schema show 2024").errors()).contains("2024-value version 1");
+    }
+  }
+
+  @Test
   @Tag("check")
   void eachUserDecodesOnlyWithPermittedSchemas() throws Exception {
     try (var cluster =
