@@ -15,16 +15,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code dure schema}: reads and adds the schemas of the built-in registry. */
+/** {@code dure schema}: manages the schemas of the built-in registry. */
 @Command(
     name = "schema",
     mixinStandardHelpOptions = true,
-    description = "List, show, register and check the schemas of the built-in registry.",
+    description = "List, show, register, check and delete the schemas of the built-in registry.",
     subcommands = {
       SchemaCommand.ListAll.class,
       SchemaShowCommand.class,
       SchemaRegisterCommand.class,
-      SchemaCheckCommand.class
+      SchemaCheckCommand.class,
+      SchemaDeleteCommand.class
     })
 public final class SchemaCommand {
   private SchemaCommand() {}

@@ -96,6 +96,27 @@ class SchemaCommandsIT {
   }
 
   @Test
+  void deletionNeedsConfirmationAndErasesOnlyIfPermanent() throws Exception {
+    try (var cluster = ClusterFork.start(1, directory)) {
+      bootstrap = cluster.bootstrap();
+      Files.writeString(directory.resolve("v1.avsc"), "\"int\"");
+      Files.writeString(directory.resolve("v2.avsc"), "\"long\"");
+      assertSuccess(dure("schema register n-value v1.avsc"));
+      assertSuccess(dure("schema register n-value v2.avsc"));
+
+      assertThat(dure("schema delete n --yes").errors()).contains("subject n does not exist");
+      assertThat(dure("schema delete n-value --permanent").errors())
+          .contains("never be decoded", "add --yes");
+      assertThat(dure("schema delete n-value --version 1 --yes").out())
+          .isEqualTo("deleted version 1 of n-value\n");
+      assertThat(dure("schema show 1").errors()).contains("(deleted)");
+      assertThat(dure("schema delete n-value --permanent --yes -o json").out())
+          .contains("\"versions\":[1,2]");
+      assertThat(dure("schema show 1").errors()).contains("no schema has the ID");
+    }
+  }
+
+  @Test
   @Tag("check")
   void eachUserDecodesOnlyWithPermittedSchemas() throws Exception {
     try (var cluster =

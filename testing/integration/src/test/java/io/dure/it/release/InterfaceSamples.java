@@ -95,7 +95,9 @@ final class InterfaceSamples {
         "schema check size " + size,
         "schema register orders " + sizes + " --reference Size=size",
         "schema list",
-        "schema show orders");
+        "schema show orders",
+        "schema register unused " + size,
+        "schema delete unused --permanent --yes");
   }
 
   private static void groups(InterfaceRecorder dure, ClusterFork cluster, BackupClient client)
