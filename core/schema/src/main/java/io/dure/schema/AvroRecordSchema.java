@@ -16,11 +16,9 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
-import java.util.Collections;
-import java.util.IdentityHashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.avro.LogicalType;
 import org.apache.avro.LogicalTypes;
@@ -64,11 +62,20 @@ final class AvroRecordSchema implements RecordSchema {
     if (hasJsonEncoding(template)) {
       throw new DecodingException("Avro's JSON encoding cannot be written");
     }
-    Set<Schema> alternatives = Collections.newSetFromMap(new IdentityHashMap<>());
-    if (replaces) {
-      read(template, new JsonOutput(template.length(), Long.MAX_VALUE), alternatives::add);
-    }
     var input = new JsonInput(json);
+    var alternatives = new OriginalBranches();
+    if (replaces) {
+      var output = new JsonOutput(template.length(), Long.MAX_VALUE);
+      JsonGenerator position = output.next();
+      var uses = new ArrayList<OriginalBranches.Use>();
+      read(
+          template,
+          output,
+          it ->
+              uses.add(new OriginalBranches.Use(position.getOutputContext().pathAsPointer(), it)));
+      JsonNode original = ExactJson.MAPPER.readTree(output.finish());
+      uses.forEach(it -> alternatives.add(it, original, input));
+    }
     return template.replaceFrom(
         template.start(),
         root.getType() == Schema.Type.BYTES
@@ -128,8 +135,8 @@ final class AvroRecordSchema implements RecordSchema {
         }
         case UNION -> {
           Schema alternative = select(schema.getTypes(), decoder.readIndex());
-          alternatives.accept(alternative);
           value(alternative);
+          alternatives.accept(alternative); // while the output's position is that of the value
         }
         case ENUM -> json.writeString(select(schema.getEnumSymbols(), decoder.readEnum()));
         case STRING -> json.writeString(string());

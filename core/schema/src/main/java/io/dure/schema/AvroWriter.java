@@ -31,15 +31,14 @@ final class AvroWriter {
   private static final int BASE_STEPS = 20_000;
   private static final int STEPS_PER_CHAR = 10;
 
-  /** The alternatives of unions that the original record used, by identity. */
-  private final Set<Schema> used;
+  private final OriginalBranches original;
 
   /** Limits the work for nested unions, whose alternatives are all tried. */
   private long stepsLeft;
 
-  AvroWriter(Set<Schema> used, JsonNode json) {
+  AvroWriter(OriginalBranches original, JsonNode json) {
     stepsLeft = BASE_STEPS + (long) STEPS_PER_CHAR * json.toString().length();
-    this.used = used;
+    this.original = original;
   }
 
   byte[] encode(Schema schema, JsonInput input) throws IOException, DecodingException {
@@ -140,7 +139,12 @@ final class AvroWriter {
                       .map(it -> "; " + it.reason())
                       .collect(Collectors.joining()));
     }
-    boolean asBefore = fits.keySet().stream().anyMatch(i -> used.contains(types.get(i)));
+    Set<Schema> used =
+        original.preferredFor(input).stream()
+            .filter(it -> fits.keySet().stream().map(types::get).anyMatch(it::contains))
+            .findFirst()
+            .orElse(Set.of());
+    boolean asBefore = !used.isEmpty();
     fits.keySet().removeIf(i -> asBefore && !used.contains(types.get(i)));
     if (fits.size() > 1 && (asBefore || json.isObject())) {
       throw input.error(

@@ -66,9 +66,11 @@ record JsonInput(JsonNode json, String path, int depth) {
 
   List<JsonInput> elements() throws DecodingException {
     require(json.isArray(), "an array");
-    return IntStream.range(0, json.size())
-        .mapToObj(i -> new JsonInput(json.get(i), path + "[" + i + "]", depth + 1))
-        .toList();
+    return IntStream.range(0, json.size()).mapToObj(this::element).toList();
+  }
+
+  JsonInput element(int index) {
+    return new JsonInput(json.path(index), path + "[" + index + "]", depth + 1);
   }
 
   void require(boolean condition, String what) throws DecodingException {

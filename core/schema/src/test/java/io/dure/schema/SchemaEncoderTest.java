@@ -106,6 +106,28 @@ class SchemaEncoderTest {
   }
 
   @Test
+  void valuesOfAMapKeepTheirAlternatives() {
+    SchemaEncoder encoder =
+        schema("AVRO", "{'type':'map','values':['int','long','double','string','bytes']}");
+    String tags =
+        quoted("{'a':{'long':1},'b':{'int':%d},'7':{'double':3},'c/':{'bytes':'YQ=='},'e':'YQ=='}");
+    byte[] data = encoder.encode(tags.formatted(1));
+
+    assertThat(like(data).encode(json(data).replace("\"b\":1", "\"b\":2")))
+        .isEqualTo(encoder.encode(tags.formatted(2)));
+  }
+
+  @Test
+  void elementsOfAnArrayKeepTheirAlternativesWhenTheyMove() {
+    SchemaEncoder encoder = schema("AVRO", "{'type':'array','items':['int','long']}");
+    SchemaEncoder like = like(encoder.encode(quoted("[{'int':1},{'long':1},2,{'long':3}]")));
+
+    assertThat(body(like.encode("[1,1,2,4]"))).isEqualTo("08000202020004020800");
+    assertThat(body(like.encode("[3,2]"))).isEqualTo("040206000400");
+    assertThatThrownBy(() -> like.encode("[1,2,3]")).hasMessageContaining("[0] fits several");
+  }
+
+  @Test
   void workForNestedUnionsIsLimited() {
     SchemaEncoder encoder =
         schema(
