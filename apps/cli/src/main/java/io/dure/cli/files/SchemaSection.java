@@ -3,6 +3,7 @@ package io.dure.cli.files;
 import static io.dure.text.Json.object;
 
 import io.dure.admin.RegistryClient;
+import io.dure.cli.client.PendingSchemas;
 import io.dure.cli.client.SchemaFile;
 import io.dure.cli.files.Change.Action;
 import io.dure.cli.terminal.SettingWarnings;
@@ -194,7 +195,7 @@ final class SchemaSection {
         List<String> problems =
             refersToPending || hasNewLevel
                 ? PendingSchemas.check(registry, pending, subject, schema, wanted.level())
-                : registry.check(subject, schema);
+                : PendingSchemas.check(registry, subject, schema);
         problems.forEach(change::reject);
         pending.put(subject, schema);
         registrations.add(change, () -> registry.register(subject, schema));

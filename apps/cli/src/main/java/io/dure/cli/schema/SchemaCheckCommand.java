@@ -3,6 +3,7 @@ package io.dure.cli.schema;
 import static io.dure.text.Json.object;
 
 import io.dure.admin.RegistryClient;
+import io.dure.cli.client.PendingSchemas;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.rpc.RegistrySchema;
 import java.util.List;
@@ -27,7 +28,7 @@ final class SchemaCheckCommand implements Callable<Integer> {
     RegistrySchema schema = source.read();
     RegistryClient registry = target.registry();
     String subject = target.subject();
-    List<String> problems = registry.check(subject, schema);
+    List<String> problems = PendingSchemas.check(registry, subject, schema);
     String level = registry.level(subject);
     boolean isNew = registry.versions(subject).isEmpty();
     TerminalOutput out = TerminalOutput.standard();

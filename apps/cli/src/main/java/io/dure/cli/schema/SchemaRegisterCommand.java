@@ -1,10 +1,13 @@
 package io.dure.cli.schema;
 
 import io.dure.admin.RegistryClient;
+import io.dure.cli.client.PendingSchemas;
+import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.rpc.RegistryResponse.Entry;
 import io.dure.rpc.RegistryResponse.Registered;
 import io.dure.rpc.RegistrySchema;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -39,6 +42,11 @@ final class SchemaRegisterCommand implements Callable<Integer> {
               + " also with _transitive, or none.")
   Optional<Level> level = Optional.empty();
 
+  @Option(
+      names = "--force",
+      description = "Accept a change of an Avro decimal's scale or of a time's unit.")
+  boolean force;
+
   @Override
   public Integer call() throws Exception {
     RegistrySchema schema = source.read();
@@ -64,14 +72,23 @@ final class SchemaRegisterCommand implements Callable<Integer> {
     Optional<String> wanted = level.map(Level::name);
     Optional<String> previous = wanted.flatMap(_ -> registry.ownLevel(subject));
     if (wanted.equals(previous)) {
-      return registry.register(subject, schema);
+      return add(registry, subject, schema);
     }
     registry.setLevel(subject, wanted);
     try {
-      return registry.register(subject, schema);
+      return add(registry, subject, schema);
     } catch (RuntimeException rejected) {
       registry.setLevel(subject, previous);
       throw rejected;
     }
+  }
+
+  private Registered add(RegistryClient registry, String subject, RegistrySchema schema) {
+    List<String> changes =
+        force ? List.of() : PendingSchemas.changedMeanings(registry, subject, schema);
+    if (!changes.isEmpty()) {
+      throw new CommandException(String.join(" ", changes) + " --force accepts this change.");
+    }
+    return registry.register(subject, schema);
   }
 }

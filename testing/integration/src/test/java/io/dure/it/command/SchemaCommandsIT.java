@@ -117,6 +117,43 @@ class SchemaCommandsIT {
   }
 
   @Test
+  void changedScaleIsRejectedUnlessTheUserInsists() throws Exception {
+    try (var cluster = ClusterFork.start(1, directory)) {
+      bootstrap = cluster.bootstrap();
+      String amount =
+          """
+          , {"name": "size", "type": "Size"}, {"name": "amount",
+            "type": {"type": "bytes", "logicalType": "decimal", "precision": 9, "scale": %d}}
+          """;
+      for (int scale : List.of(2, 3, 4)) {
+        Files.writeString(
+            directory.resolve(scale + ".avsc"), ORDER.formatted(amount.formatted(scale)));
+      }
+      Files.writeString(
+          directory.resolve("size.avsc"), "{\"type\": \"fixed\", \"name\": \"Size\", \"size\": 1}");
+      Files.writeString(
+          directory.resolve("pay.yaml"),
+          "schemas: {pay: {file: 4.avsc, references: {name: Size, subject: size}}}");
+      String pay = " pay --reference Size=size ";
+      assertSuccess(dure("schema register size size.avsc"));
+      assertSuccess(dure("schema register" + pay + "2.avsc"));
+
+      for (String command :
+          List.of(
+              "schema check" + pay + "4.avsc",
+              "schema register" + pay + "4.avsc",
+              "apply pay.yaml")) {
+        Result result = dure(command);
+        assertThat(result.status()).as(command).isOne();
+        assertThat(result.out() + result.errors()).contains("'amount'", "scale 2", "scale 4");
+      }
+      assertThat(dure("schema register" + pay + "4.avsc --force").out()).contains("version 2");
+      assertSuccess(dure("schema check" + pay + "2.avsc"));
+      assertSuccess(dure("schema register" + pay + "3.avsc --compatibility none"));
+    }
+  }
+
+  @Test
   @Tag("check")
   void eachUserDecodesOnlyWithPermittedSchemas() throws Exception {
     try (var cluster =

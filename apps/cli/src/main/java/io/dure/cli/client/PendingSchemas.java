@@ -1,4 +1,4 @@
-package io.dure.cli.files;
+package io.dure.cli.client;
 
 import io.dure.admin.RegistryClient;
 import io.dure.cli.terminal.CommandException;
@@ -23,13 +23,14 @@ import java.util.Set;
 
 /**
  * Checks a schema that the registry cannot check yet, because the same plan changes its references
- * or its compatibility level. The maps named {@code pending} have the planned schemas by subject.
+ * or its compatibility level, and finds the changes of meaning that the registry accepts. The maps
+ * named {@code pending} have the planned schemas by subject.
  */
-final class PendingSchemas {
+public final class PendingSchemas {
   private PendingSchemas() {}
 
   /** Returns the planned schema that a reference will mean, if it means one. */
-  static Optional<RegistrySchema> resolve(
+  public static Optional<RegistrySchema> resolve(
       RegistryClient registry, Map<String, RegistrySchema> pending, Reference reference) {
     return Optional.ofNullable(pending.get(reference.subject()))
         .filter(_ ->
@@ -47,7 +48,7 @@ final class PendingSchemas {
    *
    * @param ownLevel the level that the subject will set
    */
-  static List<String> check(
+  public static List<String> check(
       RegistryClient registry,
       Map<String, RegistrySchema> pending,
       String subject,
@@ -65,17 +66,9 @@ final class PendingSchemas {
     var problems = new ArrayList<String>();
     try {
       ParsedSchema planned = parse(registry, pending, schema, ParseOptions.STRICT);
-      List<Integer> versions =
-          level.equals("NONE") ? List.of() : registry.versions(subject).reversed();
-      for (int version :
-          versions.subList(
-              0, level.endsWith("_TRANSITIVE") ? versions.size() : Math.min(1, versions.size()))) {
-        ParsedSchema stored =
-            parse(
-                registry,
-                Map.of(),
-                registry.version(subject, version).orElseThrow().schema(),
-                ParseOptions.LENIENT);
+      for (int version : compared(registry, subject, level)) {
+        ParsedSchema stored = stored(registry, subject, version);
+        problems.addAll(changedMeanings(planned, stored, version));
         if (!level.startsWith("FORWARD")) {
           planned.problemsReading(stored).forEach(it -> problems.add(it.message(true, version)));
         }
@@ -87,6 +80,51 @@ final class PendingSchemas {
       problems.add(String.valueOf(e.getMessage()));
     }
     return problems;
+  }
+
+  /** Returns the registry's objections to a schema, or else its changes of meaning. */
+  public static List<String> check(RegistryClient registry, String subject, RegistrySchema schema) {
+    List<String> problems = registry.check(subject, schema);
+    return problems.isEmpty() ? changedMeanings(registry, subject, schema) : problems;
+  }
+
+  /** Returns the changes that the registry accepts as Confluent's does, but that falsify values. */
+  public static List<String> changedMeanings(
+      RegistryClient registry, String subject, RegistrySchema schema) {
+    if (!schema.type().equals("AVRO") || registry.equalVersion(subject, schema).isPresent()) {
+      return List.of();
+    }
+    var changes = new ArrayList<String>();
+    for (int version : compared(registry, subject, registry.level(subject))) {
+      try {
+        ParsedSchema planned = parse(registry, Map.of(), schema, ParseOptions.LENIENT);
+        changes.addAll(changedMeanings(planned, stored(registry, subject, version), version));
+      } catch (InvalidSchemaException e) {
+        changes.add("Version %d cannot be compared: %s.".formatted(version, e.reason()));
+      }
+    }
+    return changes;
+  }
+
+  private static List<String> changedMeanings(
+      ParsedSchema planned, ParsedSchema stored, int version) {
+    return planned.warningsReading(stored).stream()
+        .map(it ->
+            "The new schema changes the meaning of version %d: %s. Add a field with another name instead, or set the compatibility to NONE."
+                .formatted(version, it))
+        .toList();
+  }
+
+  /** Returns the versions that a level compares with, newest first. */
+  private static List<Integer> compared(RegistryClient registry, String subject, String level) {
+    List<Integer> all = level.equals("NONE") ? List.of() : registry.versions(subject).reversed();
+    return level.endsWith("_TRANSITIVE") ? all : all.stream().limit(1).toList();
+  }
+
+  private static ParsedSchema stored(RegistryClient registry, String subject, int version)
+      throws InvalidSchemaException {
+    RegistrySchema schema = registry.version(subject, version).orElseThrow().schema();
+    return parse(registry, Map.of(), schema, ParseOptions.LENIENT);
   }
 
   private static ParsedSchema parse(
