@@ -1,6 +1,8 @@
 package io.dure.cli.local;
 
 import io.dure.cli.terminal.CommandException;
+import io.dure.config.Settings;
+import io.dure.config.ValueType;
 import io.dure.config.file.UserFiles;
 import io.dure.pki.PrivateFiles;
 import io.dure.text.ShellWord;
@@ -13,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -181,7 +184,21 @@ public final class BrokerProcess {
 
   /** Returns the broker's command line, shell-quoted and independent of the working directory. */
   public String command() {
-    return ShellWord.join(command);
+    return String.join(" ", command.stream().map(BrokerProcess::printable).toList());
+  }
+
+  /** Replaces the value of a secret setting with a variable, which the shell requires to be set. */
+  private static String printable(String word) {
+    String key = word.substring(0, Math.max(0, word.indexOf('='))).strip().toLowerCase(Locale.ROOT);
+    boolean isSecret =
+        Settings.ALL.stream()
+            .anyMatch(it -> it.type().code() == ValueType.Code.PASSWORD && key.endsWith(it.key()));
+    return isSecret
+        ? "%s\"${%s:?}\""
+            .formatted(
+                ShellWord.join(List.of(key + "=")),
+                key.toUpperCase(Locale.ROOT).replaceAll("\\W", "_"))
+        : ShellWord.join(List.of(word));
   }
 
   public int node() {

@@ -64,6 +64,20 @@ class BrokerProcessesTest {
     assertThat(broker.command()).containsPattern(" --data '?/"); // a path with spaces is quoted
   }
 
+  @Test
+  void restartCommandHasVariablesInsteadOfSecrets() throws Exception {
+    String settings =
+        "-c backup.secret=hidden -c listener.name.a.plain.sasl.jaas.config=x=hidden -c num.partitions=3";
+    var plan =
+        new BrokerProcess.Plan(1, "127.0.0.1:1", directory, List.of(settings.split(" ")), "off");
+    BrokerProcess broker = processes("exit 0").start(plan, directory.resolve("node-1.log"));
+
+    assertThat(broker.awaitExit(60_000)).isTrue();
+    assertThat(broker.command())
+        .contains("\"${BACKUP_SECRET:?}\"", "num.partitions=3")
+        .doesNotContain("hidden");
+  }
+
   /** Virtual threads that wait for pipes can keep all later virtual threads from running. */
   @Test
   void outputIsReadByAPlatformThread() throws Exception {
