@@ -137,12 +137,16 @@ public final class RegistryRoutes {
       return new RegistryError(
           405, "%s supports %s, but not %s".formatted(path, String.join(", ", methods), method));
     }
+    boolean hasKnownStart =
+        ROUTES.stream()
+            .anyMatch(it -> !it.path().isEmpty() && segments.indexOf(it.path().getFirst()) == 0);
+    String hint = hasKnownStart ? "" : "; its API is at the root";
     return new RegistryError(
         404,
         segments.stream()
             .filter(OMITTED::containsKey)
             .findFirst()
             .map(it -> "this registry does not support " + OMITTED.get(it))
-            .orElse("this registry has no route %s; its API is at the root".formatted(path)));
+            .orElse("this registry has no route " + path + hint));
   }
 }

@@ -24,7 +24,11 @@ public final class InvalidSchemaException extends Exception {
     }
     String line = message.lines().findFirst().orElse("");
     return new InvalidSchemaException(
-        Limits.abbreviate(line, MAX_DETAIL_CHARS).replaceAll("[\\w.]+Exception: ", ""));
+        Limits.abbreviate(line, MAX_DETAIL_CHARS)
+            .replaceAll("[\\w.]+Exception: ", "")
+            .replaceFirst(
+                "^Undefined schema: (.+)",
+                "the type $1 is unknown; define it, or add a reference with that name"));
   }
 
   /** Returns whether the text exceeds the size limit, for which the API has its own error. */

@@ -117,6 +117,13 @@ class AvroSchemaTest {
   }
 
   @Test
+  void unknownTypeSuggestsAReference() {
+    for (String text : List.of(order("{'name':'a','type':'acme.Money'}"), "['acme.Money']")) {
+      assertThatThrownBy(() -> parse(text)).hasMessageContainingAll("acme.Money", "a reference");
+    }
+  }
+
+  @Test
   void otherFormatIsIncompatible() throws Exception {
     var json = ParsedSchema.parse(new SchemaText(SchemaType.JSON, "{}"), ParseOptions.STRICT);
 
