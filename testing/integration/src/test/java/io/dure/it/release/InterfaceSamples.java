@@ -70,9 +70,10 @@ final class InterfaceSamples {
         dure.metrics(
             cluster.broker(1), "dure_throttled_seconds", "dure_topic_lag_uncounted_partitions");
       }
-      Files.writeString(
-          local.directory().resolve("orders.yaml"), "topics: {orders: {partitions: 3}}");
-      dure.sample("export", "plan orders.yaml", "apply orders.yaml --allow-loss");
+      Path file =
+          Files.writeString(
+              local.directory().resolve("orders.yaml"), "topics: {orders: {partitions: 3}}");
+      dure.sample("export", "plan " + file, "apply " + file + " --allow-loss");
       dure.sample(
           "group delete app",
           "topic delete orders",
