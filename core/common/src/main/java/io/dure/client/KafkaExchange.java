@@ -1,5 +1,6 @@
 package io.dure.client;
 
+import io.dure.text.Version;
 import io.dure.wire.RequestFrame;
 import java.io.Closeable;
 import java.io.DataInputStream;
@@ -143,12 +144,21 @@ public record KafkaExchange(Socket socket, String clientId) implements Closeable
     body(exchange(frame(new ApiVersionsRequestData(), 0, clientId)));
   }
 
+  /** Names this program, so that the broker lists all its connections as one client. */
+  public void identify() throws IOException {
+    body(exchange(frame(software(), 3, clientId)));
+  }
+
+  private static ApiVersionsRequestData software() {
+    return new ApiVersionsRequestData()
+        .setClientSoftwareName("dure")
+        .setClientSoftwareVersion(Version.RELEASE);
+  }
+
   /** Returns the highest level of a feature that the broker supports; 0 for Kafka before 3.9. */
   public int maxLevel(String feature) throws IOException {
-    var request =
-        new ApiVersionsRequestData().setClientSoftwareName("dure").setClientSoftwareVersion("0");
     try {
-      var range = ((ApiVersionsResponseData) send(4, request)).supportedFeatures().find(feature);
+      var range = ((ApiVersionsResponseData) send(4, software())).supportedFeatures().find(feature);
       return range == null ? 0 : range.maxVersion();
     } catch (NotKafkaException rejectedInVersionZero) {
       return 0;

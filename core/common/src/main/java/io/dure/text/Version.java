@@ -7,8 +7,10 @@ import java.nio.charset.StandardCharsets;
 
 /** The version of this program. */
 public final class Version {
+  public static final String RELEASE = "0.5.0";
+
   /** The release, followed by the commit in parentheses. */
-  public static final String TEXT = "0.5.0 (commit " + commit() + ")";
+  public static final String TEXT = RELEASE + " (commit " + commit() + ")";
 
   private Version() {}
 

@@ -20,10 +20,14 @@ import org.apache.kafka.common.KafkaException;
  * Kafka clients.
  */
 public final class ClientSockets {
+  static final String CLIENT_ID = "dure-cli";
+
   private final Optional<ClientTls> tls;
   private final Optional<LoginModules> login;
+  private final String clientId;
 
-  private ClientSockets(Optional<ClientTls> tls, Optional<LoginModules> login) {
+  private ClientSockets(Optional<ClientTls> tls, Optional<LoginModules> login, String clientId) {
+    this.clientId = clientId;
     this.tls = tls;
     this.login = login;
   }
@@ -35,7 +39,8 @@ public final class ClientSockets {
     boolean isTls = client.getOrDefault("security.protocol", "").strip().endsWith("SSL");
     return new ClientSockets(
         isTls ? Optional.of(loadTls(client, "--command-config")) : Optional.empty(),
-        LoginModules.of(client));
+        LoginModules.of(client),
+        client.getOrDefault("client.id", CLIENT_ID));
   }
 
   /**
@@ -61,11 +66,11 @@ public final class ClientSockets {
   }
 
   /** Connects, performs the TLS handshake, and authenticates, as far as the settings require. */
-  public KafkaExchange open(InetSocketAddress target, int timeoutMs, String clientId)
-      throws IOException {
+  public KafkaExchange open(InetSocketAddress target, int timeoutMs) throws IOException {
     Socket plain = KafkaExchange.connect(target, timeoutMs);
     try {
       var connection = new KafkaExchange(secure(plain, target), clientId);
+      connection.identify();
       if (login.isPresent()) {
         login.get().authenticate(connection);
       }

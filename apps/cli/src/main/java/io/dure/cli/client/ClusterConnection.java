@@ -158,7 +158,7 @@ public final class ClusterConnection {
   private Map<String, Object> clientSettings(List<String> responding) {
     int timeoutMs = options.timeoutMs;
     var settings = new HashMap<String, Object>();
-    settings.put(CommonClientConfigs.CLIENT_ID_CONFIG, "dure-cli");
+    settings.put(CommonClientConfigs.CLIENT_ID_CONFIG, ClientSockets.CLIENT_ID);
     settings.put(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG, Math.min(timeoutMs, 5_000));
     settings.put(CommonClientConfigs.RECONNECT_BACKOFF_MAX_MS_CONFIG, 500);
     settings.put(CommonClientConfigs.RETRY_BACKOFF_MS_CONFIG, 20);

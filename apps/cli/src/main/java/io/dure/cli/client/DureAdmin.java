@@ -156,8 +156,7 @@ public final class DureAdmin {
 
   private KafkaExchange open(String address) throws IOException {
     InetSocketAddress target = ConnectionProbe.resolve(address);
-    String clientId = String.valueOf(client.getOrDefault(CommonClientConfigs.CLIENT_ID_CONFIG, ""));
-    KafkaExchange exchange = sockets.open(target, METADATA_TIMEOUT_MS, clientId);
+    KafkaExchange exchange = sockets.open(target, METADATA_TIMEOUT_MS);
     try {
       // The Metadata request detects a frozen broker early and returns the brokers to fall back on.
       Stream<String> brokers = exchange.metadata().brokers().stream().map(RawMetadata::address);

@@ -28,7 +28,7 @@ public record RawMetadata(String cluster, List<Member> brokers, Optional<Integer
 
   public static RawMetadata from(InetSocketAddress address, ClientSockets sockets, int timeoutMs)
       throws IOException {
-    try (KafkaExchange connection = sockets.open(address, timeoutMs, "")) {
+    try (KafkaExchange connection = sockets.open(address, timeoutMs)) {
       KafkaExchange.Metadata metadata = connection.metadata();
       return new RawMetadata(
           metadata.clusterId(),
@@ -44,7 +44,7 @@ public record RawMetadata(String cluster, List<Member> brokers, Optional<Integer
 
   /** Returns the brokers including the fenced ones, if the broker at the address can list them. */
   List<Member> registered(InetSocketAddress address, ClientSockets sockets) {
-    try (KafkaExchange connection = sockets.open(address, RESPONSE_TIMEOUT_MS, "")) {
+    try (KafkaExchange connection = sockets.open(address, RESPONSE_TIMEOUT_MS)) {
       return connection.registeredBrokers().stream()
           .map(it -> new Member(it.id(), address(it)))
           .toList();
@@ -60,7 +60,7 @@ public record RawMetadata(String cluster, List<Member> brokers, Optional<Integer
    */
   public static List<String> saslMechanisms(InetSocketAddress address, ClientSockets sockets)
       throws IOException {
-    try (KafkaExchange connection = sockets.open(address, RESPONSE_TIMEOUT_MS, "")) {
+    try (KafkaExchange connection = sockets.open(address, RESPONSE_TIMEOUT_MS)) {
       return connection.saslMechanisms();
     }
   }

@@ -286,7 +286,7 @@ public final class DoctorCommand implements Callable<Integer> {
             new Reachability.WrongServer("a broker of a different cluster, " + there.cluster()));
       }
       try (KafkaExchange exchange =
-          cluster.connection().sockets().open(target, responseTimeoutMs(), "")) {
+          cluster.connection().sockets().open(target, responseTimeoutMs())) {
         Optional<String> mismatch = exchange.idMismatch(broker.id());
         if (mismatch.isPresent()) {
           return new Visit(new Reachability.WrongServer(mismatch.get()));

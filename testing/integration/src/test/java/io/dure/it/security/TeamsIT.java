@@ -105,7 +105,9 @@ class TeamsIT {
               .contains("Team web stores");
           pay.send(new ProducerRecord<>("pay.orders", VALUE)).get();
           open.commitTransaction();
-          assertThat(run(cluster, "ann", "client list")).contains("web-api").doesNotContain("bob");
+          assertThat(run(cluster, "ann", "client list"))
+              .contains("web-api")
+              .doesNotContain("bob", "unknown");
           assertThat(sent.getLast().isDone()).isFalse();
 
           run(cluster, "admin", "team alter web --storage 1GiB");
