@@ -5,6 +5,7 @@ import io.dure.cli.client.PartitionStats;
 import io.dure.cli.config.RetentionPreview;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.topic.TopicGroups;
+import io.dure.rpc.AdminRequest.ListDeletedTopics;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** States which records the changes of topics would delete, and whether keys would move. */
 final class TopicLosses {
@@ -25,6 +27,7 @@ final class TopicLosses {
   private final ClusterState state;
   private final Map<String, Change> changes = new HashMap<>();
   private final Map<String, List<AlterConfigOp>> settings = new HashMap<>();
+  private final Map<String, Change> created = new HashMap<>();
   private final Set<String> deleted = new HashSet<>();
 
   /** Whether each topic that gains partitions is compacted. */
@@ -44,6 +47,10 @@ final class TopicLosses {
     grown.put(change.name, isCompacted);
   }
 
+  void ofCreation(Change change) {
+    created.put(change.name, change);
+  }
+
   void ofDeletion(Change change) {
     changes.put(change.name, change);
     deleted.add(change.name);
@@ -51,6 +58,9 @@ final class TopicLosses {
 
   /** Adds the consequences to the changes. */
   void estimate() throws ExecutionException, InterruptedException {
+    if (!created.isEmpty()) {
+      addRestorable();
+    }
     RetentionPreview.Estimate retention =
         RetentionPreview.ofTopics(state.admin, settings, state.cluster);
     var lost = new HashMap<String, Long>();
@@ -89,6 +99,29 @@ final class TopicLosses {
         });
     if (!lost.isEmpty()) {
       addReaders(lost, ends);
+    }
+  }
+
+  /** An empty topic would hide an accidental deletion until the restore window has ended. */
+  private void addRestorable() throws ExecutionException, InterruptedException {
+    try {
+      state
+          .cluster
+          .connection()
+          .dureAdmin()
+          .call(new ListDeletedTopics(Optional.empty()))
+          .topics()
+          .stream()
+          .map(it -> it.name())
+          .distinct()
+          .filter(created::containsKey)
+          .forEach(name ->
+              Objects.requireNonNull(created.get(name))
+                  .loses(
+                      "replaces a deleted topic with an empty one; to get its records back, run "
+                          + state.cluster.command("topic restore " + name)));
+    } catch (UnsupportedVersionException _) {
+      // Apache Kafka keeps no deleted topics.
     }
   }
 

@@ -165,6 +165,7 @@ final class TopicSection {
                 Map.of(), fields(wanted.partitions(), wanted.replicas(), wanted.settings())));
         var topic =
             new NewTopic(name, wanted.partitions(), wanted.replicas().map(Integer::shortValue));
+        losses.ofCreation(change);
         creations.add(change, topic.configs(wanted.settings()), wanted.partitions().orElse(10));
       } else {
         update(plan, name, wanted, actual, alterations, additions, losses);

@@ -234,6 +234,11 @@ class ResourceFilesIT {
     assertThat(reject("admin", "apply", PAY.replace("role: writer", "role: reader")))
         .contains("in use: client dure-cli", "wrote to pay.payments");
 
+    succeed("admin", "topic delete pay.payments --yes");
+    assertThat(reject("admin", "apply", PAY))
+        .contains("topic restore pay.payments", "--allow-loss");
+    succeed("admin", "topic restore pay.payments");
+
     String less =
         PAY.replaceAll("(?m)^  (pay.jobs|pay.mail|pay-api|- .user: etl|- .client-id).*\n", "")
             .replace("queues:", "queues: {}")
