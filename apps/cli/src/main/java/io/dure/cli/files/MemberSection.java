@@ -102,6 +102,7 @@ final class MemberSection {
     for (TeamMember member : actual.values()) {
       acls.ofRoles.addAll(aclsOf.apply(member));
       String prefix = Objects.requireNonNull(teams.after.get(member.team())).prefix();
+      plan.ownership.addMember(AclSection.user(member.principal()), prefix);
       plan.ownership
           .of("users", prefix)
           .or(() -> plan.ownership.of("members", prefix))

@@ -24,6 +24,7 @@ final class Ownership {
   private final List<Claim> claims = new ArrayList<>();
   private final List<ResourcePattern> ignored = new ArrayList<>();
   private final Map<String, Location> users = new TreeMap<>();
+  private final Map<String, String> members = new TreeMap<>();
 
   Ownership(ResourceFiles files, Problems problems) {
     files.forEachItem(
@@ -66,6 +67,15 @@ final class Ownership {
     if (!isIgnored(AclSection.user(principal))) {
       users.putIfAbsent(principal, at);
     }
+  }
+
+  void addMember(String user, String prefixOfTeam) {
+    members.put(user, prefixOfTeam);
+  }
+
+  /** Like {@link #of(String, String)}, but omits the members of teams that the files lack. */
+  Optional<Location> ofUser(String section, String name) {
+    return of(section, name).filter(_ -> of(section, members.getOrDefault(name, name)).isPresent());
   }
 
   /** Returns the declarations of users and members by their principals. */

@@ -102,7 +102,7 @@ final class QuotaSection {
           wanted != null
               ? Optional.of(wanted.at())
               : Optional.ofNullable(ownUsers.get(AclSyntax.USER_TYPE + user(entity)))
-                  .or(() -> plan.ownership.of("quotas", owner(entity)));
+                  .or(() -> plan.ownership.ofUser("quotas", owner(entity)));
       if (at.isPresent() && !before.equals(after)) {
         Action action =
             wanted == null ? Action.REMOVE : before.isEmpty() ? Action.CREATE : Action.UPDATE;

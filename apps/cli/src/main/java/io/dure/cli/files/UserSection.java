@@ -104,7 +104,7 @@ final class UserSection {
     for (String name : new TreeSet<>(actual.keySet())) {
       String principal = AclSyntax.USER_TYPE + name;
       Optional<Location> at =
-          plan.ownership.of("users", name).or(() -> members.ownerOfUser(principal));
+          plan.ownership.ofUser("users", name).or(() -> members.ownerOfUser(principal));
       if (at.isEmpty() || declared.containsKey(name) || members.isDeclared(principal)) {
         continue;
       }
