@@ -21,6 +21,7 @@ final class ConfigExchanges {
       Set.of(
           "durability",
           "backup.enable",
+          "registry.enable",
           "deletion.protection",
           "restore.window.ms",
           "share.deliver.later.enable",
