@@ -8,7 +8,6 @@ import io.dure.rpc.ClientAdminRequest.ListClients;
 import io.dure.rpc.ClientAdminRequest.Scope;
 import io.dure.rpc.ClientAdminRequest.Selection;
 import io.dure.rpc.ClientStatus;
-import io.dure.rpc.ClientStatus.Key;
 import io.dure.rpc.ClientStatus.Use;
 import io.dure.rpc.TopicProducer;
 import io.dure.wire.ClientActivity;
@@ -85,7 +84,7 @@ public record ClientQueries(ClientTable table, LongSupplier wallMs) {
     return wanted.isEmpty() || wanted.get().equals(value);
   }
 
-  private static boolean matches(Selection selection, Key key) {
+  private static boolean matches(Selection selection, ClientStatus.Key key) {
     return is(selection.principal(), key.principal())
         && is(selection.clientId().map(ClientActivity::shorten), key.clientId())
         && is(selection.host(), key.host());

@@ -5,7 +5,6 @@ import io.dure.model.ClientTotals;
 import io.dure.rpc.ClientStatus;
 import io.dure.rpc.ClientStatus.Count;
 import io.dure.rpc.ClientStatus.Failure;
-import io.dure.rpc.ClientStatus.Key;
 import io.dure.wire.RequestKind;
 import io.dure.wire.WireError;
 import java.util.LinkedHashMap;
@@ -34,7 +33,7 @@ final class ClientRow {
   private static final List<RequestKind> KINDS = List.of(RequestKind.values());
   private static final int MAX_LISTED_FAILURES = 8;
 
-  final Key key;
+  final ClientStatus.Key key;
   final UserRows owner;
   final Meter meter;
   final Map<TopicId, UseCounters> writes = new ConcurrentHashMap<>(2);
@@ -55,7 +54,7 @@ final class ClientRow {
   long sizeBytes;
   boolean isEvicted;
 
-  ClientRow(Key key, UserRows owner, long nowMs) {
+  ClientRow(ClientStatus.Key key, UserRows owner, long nowMs) {
     this.key = key;
     this.owner = owner;
     this.meter = new Meter(REQUESTS + KINDS.size(), nowMs);

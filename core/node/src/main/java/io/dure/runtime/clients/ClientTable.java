@@ -2,7 +2,7 @@ package io.dure.runtime.clients;
 
 import io.dure.memory.MemoryBudget;
 import io.dure.rpc.ClientAdminRequest.ListClients;
-import io.dure.rpc.ClientStatus.Key;
+import io.dure.rpc.ClientStatus;
 import io.dure.wire.ClientActivity;
 import io.dure.wire.ClientActivity.Source;
 import io.dure.wire.WireError;
@@ -109,9 +109,9 @@ public final class ClientTable {
     return query.apply(Stream.concat(users.values().stream(), Stream.of(rest)));
   }
 
-  static Key keyOf(Source source) {
+  static ClientStatus.Key keyOf(Source source) {
     String software = source.software().name() + " " + source.software().version();
-    return new Key(
+    return new ClientStatus.Key(
         source.principal(),
         source.clientId(),
         ClientActivity.shorten(software.equals("unknown unknown") ? "unknown" : software),
@@ -127,7 +127,7 @@ public final class ClientTable {
       users.put(id, user);
       charge(user.other, USER_BYTES + 2L * id.principal().length());
     }
-    Key key = keyOf(source);
+    ClientStatus.Key key = keyOf(source);
     ClientRow row = user.connected.getOrDefault(key, user.idle.get(key));
     if (row == null) {
       row = new ClientRow(key, user, nowMs);

@@ -1,6 +1,6 @@
 package io.dure.runtime.clients;
 
-import io.dure.rpc.ClientStatus.Key;
+import io.dure.rpc.ClientStatus;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.stream.Stream;
@@ -20,10 +20,10 @@ final class UserRows {
   final ClientRow other;
 
   /** The rows with connections, in the order in which they got their first. */
-  final SequencedMap<Key, ClientRow> connected = new LinkedHashMap<>();
+  final SequencedMap<ClientStatus.Key, ClientRow> connected = new LinkedHashMap<>();
 
   /** The remaining rows, least recently used first. */
-  final SequencedMap<Key, ClientRow> idle = new LinkedHashMap<>();
+  final SequencedMap<ClientStatus.Key, ClientRow> idle = new LinkedHashMap<>();
 
   long sizeBytes;
 
@@ -34,7 +34,7 @@ final class UserRows {
     this.id = id;
     this.sequence = sequence;
     this.forgottenMs = forgottenMs;
-    this.other = new ClientRow(Key.other(id.principal()), this, nowMs);
+    this.other = new ClientRow(ClientStatus.Key.other(id.principal()), this, nowMs);
   }
 
   Stream<ClientRow> rows() {

@@ -120,14 +120,14 @@ class SchemaCommandsIT {
   void changedScaleIsRejectedUnlessTheUserInsists() throws Exception {
     try (var cluster = ClusterFork.start(1, directory)) {
       bootstrap = cluster.bootstrap();
-      String amount =
-          """
-          , {"name": "size", "type": "Size"}, {"name": "amount",
-            "type": {"type": "bytes", "logicalType": "decimal", "precision": 9, "scale": %d}}
-          """;
       for (int scale : List.of(2, 3, 4)) {
-        Files.writeString(
-            directory.resolve(scale + ".avsc"), ORDER.formatted(amount.formatted(scale)));
+        String fields =
+            """
+            , {"name": "size", "type": "Size"}, {"name": "amount",
+              "type": {"type": "bytes", "logicalType": "decimal", "precision": 9, "scale": %d}}
+            """
+                .formatted(scale);
+        Files.writeString(directory.resolve(scale + ".avsc"), ORDER.formatted(fields));
       }
       Files.writeString(
           directory.resolve("size.avsc"), "{\"type\": \"fixed\", \"name\": \"Size\", \"size\": 1}");
