@@ -7,7 +7,6 @@ import io.dure.doctor.Finding.Severity;
 import io.dure.rpc.ClientAdminRequest.ListClients;
 import io.dure.rpc.ClientStatus;
 import io.dure.rpc.ClientStatus.Failure;
-import io.dure.rpc.ClientStatus.Key;
 import io.dure.text.PrintableText;
 import io.dure.text.ShellWord;
 import java.util.ArrayList;
@@ -28,7 +27,7 @@ public final class ClientCheck {
   private static final int MIN_FAILURES = 10;
 
   /** The failures of one user with one error, and the client that had the last. */
-  private record Series(Key client, Failure failure) {
+  private record Series(ClientStatus.Key client, Failure failure) {
     Series plus(Series other) {
       return new Series(
           failure.lastMs() >= other.failure.lastMs() ? client : other.client,
@@ -76,7 +75,8 @@ public final class ClientCheck {
     return findings;
   }
 
-  private static Finding finding(Key client, Failure failure, Predicate<String> isVisibleTopic) {
+  private static Finding finding(
+      ClientStatus.Key client, Failure failure, Predicate<String> isVisibleTopic) {
     boolean namesTopic = !failure.topic().isEmpty() && isVisibleTopic.test(failure.topic());
     return Finding.of(
         failure.error().equals("SASL_AUTHENTICATION_FAILED")

@@ -131,7 +131,8 @@ public final class ClientTable {
     ClientRow row = user.connected.getOrDefault(key, user.idle.get(key));
     if (row == null) {
       row = new ClientRow(key, user, nowMs);
-      long chars = key.principal().length() + key.clientId().length() + key.software().length();
+      long chars =
+          (long) key.principal().length() + key.clientId().length() + key.software().length();
       charge(row, ROW_BYTES + 2 * chars);
     }
     if (row.links.isEmpty()) {

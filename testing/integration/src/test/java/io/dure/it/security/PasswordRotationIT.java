@@ -189,8 +189,6 @@ class PasswordRotationIT {
   private static Map<String, String> login(
       String mechanism, String user, String password, String clientId) {
     String module = mechanism.equals("PLAIN") ? "plain.Plain" : "scram.Scram";
-    String jaas =
-        "org.apache.kafka.common.security.%sLoginModule required username=\"%s\" password=\"%s\";";
     return Map.of(
         "client.id",
         clientId,
@@ -199,6 +197,7 @@ class PasswordRotationIT {
         "sasl.mechanism",
         mechanism,
         "sasl.jaas.config",
-        jaas.formatted(module, user, password));
+        "org.apache.kafka.common.security.%sLoginModule required username=\"%s\" password=\"%s\";"
+            .formatted(module, user, password));
   }
 }
