@@ -3,11 +3,11 @@ package io.dure.runtime.durability;
 /**
  * Decides from which size the waiting appends of a log skip the journal. The journal saves
  * operations and costs bytes, so the operations that the device can spare are spent on saving
- * bytes: as many flushes as it could perform with eight in progress at a time. Thread-safe, and
- * shared by all event loops.
+ * bytes: as many flushes as it could perform one after another. Thread-safe, and shared by all
+ * event loops.
  *
- * <p>Each flush of a journaled log is charged an eighth of the median time of a flush, and at least
- * 2 ms. Operations are spare while these charges fit into the elapsed time.
+ * <p>Each flush of a journaled log is charged the median time of a flush, and at least 2 ms.
+ * Operations are spare while these charges fit into the elapsed time.
  */
 public final class SkipBudget {
   /** The size that skips the journal within the budget. Less saves too few bytes for a flush. */
@@ -22,9 +22,6 @@ public final class SkipBudget {
    */
   static final int MIN_FLUSH_MS = 2;
 
-  /** Concurrent flushes share the device's latency and the commits of the file system. */
-  private static final int CONCURRENT_FLUSHES = 8;
-
   /** How far the flushes may run ahead of the budget, or behind it. */
   private static final long SLACK_MS = 100;
 
@@ -37,8 +34,7 @@ public final class SkipBudget {
 
   /** Counts a flush of a journaled log, whatever its cause. */
   synchronized void onFlushStarted(long nowMs) {
-    double chargeMs = Math.max(MIN_FLUSH_MS, flushMs / CONCURRENT_FLUSHES);
-    spentUntilMs = Math.clamp(spentUntilMs, nowMs - SLACK_MS, nowMs + SLACK_MS) + chargeMs;
+    spentUntilMs = Math.clamp(spentUntilMs, nowMs - SLACK_MS, nowMs + SLACK_MS) + flushMs;
   }
 
   synchronized void onFlushed(long tookMs) {

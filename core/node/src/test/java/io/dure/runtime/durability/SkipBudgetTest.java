@@ -29,16 +29,10 @@ class SkipBudgetTest {
 
   @Test
   void slowDeviceGetsFewerFlushesUntilItRecovers() {
-    skipsPerSecond(_ -> 80);
-    assertThat(skipsPerSecond(_ -> 80)).isCloseTo(100, withinPercentage(5));
+    skipsPerSecond(_ -> 20);
+    assertThat(skipsPerSecond(_ -> 20)).isCloseTo(50, withinPercentage(5));
     skipsPerSecond(_ -> 1);
     assertThat(skipsPerSecond(_ -> 1)).isCloseTo(500, withinPercentage(2));
-  }
-
-  @Test
-  void latencyOfACloudVolumeDoesNotReduceTheFlushes() {
-    skipsPerSecond(_ -> 6);
-    assertThat(skipsPerSecond(_ -> 6)).isCloseTo(500, withinPercentage(2));
   }
 
   @Test
