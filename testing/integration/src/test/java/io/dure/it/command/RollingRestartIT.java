@@ -1,10 +1,12 @@
 package io.dure.it.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.dure.it.fixture.ClusterFork;
 import io.dure.it.fixture.DureProcess;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -32,8 +34,11 @@ class RollingRestartIT {
 
       cluster.broker(1).restart();
       assertThat(dure(cluster, "status --wait-healthy").status()).isZero();
-      DureProcess.Result later = dure(cluster, "broker can-stop 2");
-      assertThat(later.status()).isZero();
+      // A leader that returns to broker 1 reports only itself as in sync for a moment.
+      DureProcess.Result later =
+          await()
+              .atMost(Duration.ofSeconds(60))
+              .until(() -> dure(cluster, "broker can-stop 2"), it -> it.status() == 0);
       assertThat(later.out()).contains("broker 2 can be stopped", "at any time: one-0");
     }
   }
