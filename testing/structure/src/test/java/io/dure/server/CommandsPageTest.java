@@ -1,14 +1,19 @@
 package io.dure.server;
 
+import static java.util.Collections.frequency;
+import static java.util.stream.Collectors.joining;
+
 import io.dure.base.GeneratedPage;
 import io.dure.cli.DureCommand;
 import io.dure.cli.help.CommandHelp;
 import io.dure.cli.help.CommandHelp.Entry;
 import io.dure.server.config.Arguments;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -26,6 +31,19 @@ class CommandsPageTest {
       | Task | Commands |
       |---|---|
       """;
+
+  private static final String OUTPUT =
+      """
+
+      ## Output
+
+      `-o, --output FORMAT` selects `text`, which is the default, or [`json`](command-line.md#output-for-programs). Every command accepts it, except
+      %s.
+      """;
+
+  private static final Set<String> USUAL_OUTPUT =
+      Set.of(
+          "Output format: text or json (default: text).", "Output format: text (default) or json.");
 
   /** The commands that the broker's program parses. */
   private static final Map<String, String> OWN_HELP =
@@ -52,12 +70,18 @@ class CommandsPageTest {
     page.append(
         "\n## Connection options\n\nEvery command that connects to a cluster accepts these.\n");
     table(connection);
-    commands.forEach(it -> section("##", it));
+    page.append(OUTPUT.formatted(withoutOutput(commands).collect(joining(", "))));
+    commands.forEach(it -> section("##", it, List.of()));
 
     GeneratedPage.check("docs/reference/commands.md", page.toString());
   }
 
-  private void section(String level, CommandHelp help) {
+  /**
+   * Appends a command and its subcommands.
+   *
+   * @param inParent the entries that the section of the parent command describes
+   */
+  private void section(String level, CommandHelp help, List<Entry> inParent) {
     String name = nameOf(help);
     page.append("\n%s %s\n\n".formatted(level, name));
     if (OWN_HELP.containsKey(name)) {
@@ -66,15 +90,67 @@ class CommandsPageTest {
     }
     page.append(
         "`%s`\n\n%s\n".formatted(help.synopsis(), GeneratedPage.escape(help.description())));
-    if (help.subcommands().isEmpty() || !help.options().isEmpty()) {
+    if (isRunnable(help) && !help.examples().equals(List.of("./dure " + name))) {
       page.append("\n```sh\n").append(String.join("\n", help.examples())).append("\n```\n");
     }
-    table(
-        Stream.of(help.arguments(), help.options(), help.connectionOptions())
-            .flatMap(List::stream)
-            .filter(it -> !connection.contains(it))
-            .toList());
-    help.subcommands().forEach(it -> section("###", it));
+    table(entries(help).filter(it -> !inParent.contains(it)).toList());
+    String inherited =
+        entries(help)
+            .filter(it -> inParent.contains(it) && it.name().startsWith("-"))
+            .map(it -> "`" + it.name().replaceFirst("^(-\\w, )?(\\S+).*", "$2") + "`")
+            .collect(joining(", "));
+    if (!inherited.isEmpty()) {
+      String parent = name.substring(0, name.lastIndexOf(' '));
+      page.append("\n[Shared options](#%s): %s.\n".formatted(parent.replace(' ', '-'), inherited));
+    }
+
+    List<Entry> shared = sharedEntries(help.subcommands());
+    page.append(shared.isEmpty() ? "" : "\nSeveral of its commands share these:\n");
+    table(shared);
+    help.subcommands().forEach(it -> section("###", it, shared));
+  }
+
+  /** Returns the arguments and options, except those that the top of the page describes. */
+  private Stream<Entry> entries(CommandHelp help) {
+    return Stream.of(help.arguments(), help.options(), help.connectionOptions())
+        .flatMap(List::stream)
+        .filter(it -> !connection.contains(it) && !isUsualOutput(it));
+  }
+
+  /** Returns the entries that several commands have: for each name, the most frequent one. */
+  private List<Entry> sharedEntries(List<CommandHelp> commands) {
+    List<Entry> all = commands.stream().flatMap(this::entries).toList();
+    Map<String, Entry> byName = new LinkedHashMap<>();
+    for (Entry each : all) {
+      if (frequency(all, each) > 1) {
+        byName.merge(each.name(), each, (a, b) -> frequency(all, b) > frequency(all, a) ? b : a);
+      }
+    }
+    return byName.values().stream()
+        .sorted(Comparator.comparing(it -> it.name().startsWith("-")))
+        .toList();
+  }
+
+  /** Returns links to the commands that do not have the option {@code --output}. */
+  private static Stream<String> withoutOutput(List<CommandHelp> commands) {
+    return commands.stream()
+        .flatMap(it ->
+            Stream.concat(
+                isRunnable(it) && !hasOutput(it) ? Stream.of(link(nameOf(it))) : Stream.empty(),
+                withoutOutput(it.subcommands())));
+  }
+
+  private static boolean hasOutput(CommandHelp help) {
+    return help.command().findOption("--output") != null
+        || OWN_HELP.getOrDefault(nameOf(help), "").contains("--output");
+  }
+
+  private static boolean isRunnable(CommandHelp help) {
+    return help.subcommands().isEmpty() || !help.options().isEmpty();
+  }
+
+  private static boolean isUsualOutput(Entry entry) {
+    return entry.name().equals("-o, --output FORMAT") && USUAL_OUTPUT.contains(entry.description());
   }
 
   private void table(List<Entry> entries) {
@@ -92,6 +168,6 @@ class CommandsPageTest {
   }
 
   private static String link(String name) {
-    return "[%s](#%s)".formatted(name, name);
+    return "[%s](#%s)".formatted(name, name.replace(' ', '-'));
   }
 }
