@@ -7,6 +7,11 @@ import java.util.List;
 /**
  * Waits, before a broker exits, until the producers without idempotence have left it. A broker
  * without such clients does not wait.
+ *
+ * <p>The broker exits when their connections have ended, or after 6.5 s, because kafka-go never
+ * reads from them and refreshes its metadata every 6 s. If the broker was the controller, its
+ * successor can appoint it once more before learning of the shutdown. The 6.5 s may then be too
+ * short for kafka-go.
  */
 final class Farewell {
   private static final long CHECK_EVERY_MS = 20;

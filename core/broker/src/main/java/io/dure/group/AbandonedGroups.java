@@ -8,6 +8,8 @@ import java.util.Optional;
  * While a shard is nearly full, deletes the groups that have neither members nor offsets, and
  * reports the largest application. Offsets are never evicted, because their consumer would skip or
  * repeat records. Confined to its shard.
+ *
+ * <p>The deletions begin above 75 % of the shard's memory. Share groups are not deleted.
  */
 final class AbandonedGroups {
   private static final long CHECK_INTERVAL_MS = 5_000;

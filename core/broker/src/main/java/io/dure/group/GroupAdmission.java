@@ -14,6 +14,8 @@ import java.util.Optional;
 /**
  * Checks that the shard has enough memory for a request before the request changes any state. A
  * request that uses no additional memory is always admitted. Every rejection is counted.
+ *
+ * <p>Replayed records are never rejected.
  */
 public final class GroupAdmission {
   /** The error message for responses that carry one. */

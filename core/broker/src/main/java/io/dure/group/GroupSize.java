@@ -5,7 +5,12 @@ import io.dure.group.consumer.ConsumerSize;
 import java.util.List;
 import java.util.Optional;
 
-/** Estimates the heap usage of a group, its offsets and its classic members. */
+/**
+ * Estimates the heap usage of a group, its offsets and its classic members.
+ *
+ * <p>A group takes about 400 bytes, plus 120 bytes and the metadata per offset. Classic members
+ * take 500 bytes per group, plus 600 bytes, the metadata and the assignment per member.
+ */
 public final class GroupSize {
   private static final int GROUP_BYTES = 256;
 

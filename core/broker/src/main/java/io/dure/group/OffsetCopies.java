@@ -26,6 +26,11 @@ import java.util.Set;
  *   <li>Only a copied offset is deleted, and neither in the final copy nor by an earlier step.
  *   <li>Nothing is written while the group has members or pending offsets.
  * </ul>
+ *
+ * <p>Copied offsets have no leader epoch, because a consumer that has seen the source's higher
+ * epoch would ignore this cluster's metadata. They are rewritten after half of {@code
+ * offsets.retention.minutes}, so they expire while the mirror is paused or its source is
+ * unreachable.
  */
 final class OffsetCopies {
   /** The effect of one offset of a request. */

@@ -24,6 +24,10 @@ import java.util.TreeSet;
  * </ul>
  *
  * <p>Below {@link FeatureLevel#RELEASE_0_5}, every key has the storage name.
+ *
+ * <p>In memory, an offset belongs to its topic's storage name, so a deletion or a restore takes
+ * effect with the image. Offsets are stored with the topic ID, so they never apply to a recreated
+ * topic.
  */
 final class OffsetSlots {
   private final GroupTable table;

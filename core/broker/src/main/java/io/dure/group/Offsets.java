@@ -19,6 +19,10 @@ import java.util.function.Consumer;
 /**
  * Handles OffsetCommit, TxnOffsetCommit, OffsetFetch and OffsetDelete, and deletes the offsets of
  * deleted topics.
+ *
+ * <p>Pending offsets keep their group alive and do not expire. Deleting a group, offset or topic
+ * deletes them, and a later marker does not restore them. Compaction removes a commit marker only
+ * when no record of its transaction remains before it.
  */
 final class Offsets {
   private static final int MAX_KEY_BYTES = 8 << 20;

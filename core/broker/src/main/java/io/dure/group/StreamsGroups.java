@@ -26,6 +26,10 @@ import java.util.Optional;
  * The endpoint epoch is a hash of the endpoints and their tasks, because a counter could repeat a
  * value on another coordinator. The coordinator only names the missing internal topics; the handler
  * creates them as the member's own CreateTopics request.
+ *
+ * <p>A request to shut down is stored in the record of each current member, so it survives a change
+ * of the coordinator, and ends with those members. All members run the same topology, which is
+ * replaced only if all of them have left or are absent.
  */
 final class StreamsGroups {
   private final GroupTable table;

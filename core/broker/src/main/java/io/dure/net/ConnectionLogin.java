@@ -18,6 +18,9 @@ import org.slf4j.LoggerFactory;
  * Authenticates the client of a connection before its first request, and re-authenticates it before
  * its session expires. Failure responses are delayed to slow down clients that retry immediately.
  * Confined to the connection's event loop.
+ *
+ * <p>TLS handshakes and SASL tokens are computed on dedicated threads, because they take
+ * milliseconds.
  */
 final class ConnectionLogin {
   private static final Logger log = LoggerFactory.getLogger(ConnectionLogin.class);

@@ -3,6 +3,8 @@ package io.dure.net;
 /**
  * The period during which a client connection accepts no further requests. Confined to the
  * connection's event loop.
+ *
+ * <p>With TLS, a paused connection may retain 64 KB from its last read.
  */
 final class ConnectionPause {
   /**

@@ -15,6 +15,12 @@ import java.util.function.LongSupplier;
  * Requests wait in arrival order, in one queue per {@link Kind}. Every kind except LARGE has a
  * reserve that the others cannot use, and every kind may admit one request of any size. As a
  * result, no queue starves, and a request that exceeds the limit is processed alone.
+ *
+ * <p>Requests of up to 64 KiB and of up to 2 MiB each have an eighth of the budget reserved, so
+ * large requests do not delay heartbeats. A connection is closed if, while others wait, its client
+ * pauses for 2 s within a request or would need more than 30 s to send it; if requests of its size
+ * have made no progress for 30 s; or if the bytes already read from waiting connections exceed the
+ * budget, which takes hundreds of TLS connections.
  */
 public final class RequestMemory {
   private static final int SMALL_BYTES = 64 << 10;

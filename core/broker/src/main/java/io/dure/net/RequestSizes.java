@@ -2,7 +2,12 @@ package io.dure.net;
 
 import io.dure.memory.MemoryBudgets;
 
-/** The maximum sizes of a single request or response that the heap can hold. Thread-safe. */
+/**
+ * The maximum sizes of a single request or response that the heap can hold. Thread-safe.
+ *
+ * <p>A request may have half of the heap, or three quarters of it minus the long-lived state. Its
+ * fields, at 100 bytes each (800 for DescribeConfigs), may have a quarter of the heap.
+ */
 final class RequestSizes {
 
   private final MemoryBudgets budgets;

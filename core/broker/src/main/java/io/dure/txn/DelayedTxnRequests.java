@@ -10,6 +10,10 @@ import java.util.TreeMap;
 /**
  * Requests that wait briefly for the previous transaction to complete, keyed by transactional ID.
  * Confined to its shard.
+ *
+ * <p>Every request that encounters an unfinished transaction waits for up to 1 s, so that the
+ * client need not back off. The producer's later batches queue behind the first, because overtaking
+ * it would be fatal for the producer.
  */
 final class DelayedTxnRequests {
   private static final int MAX = 10_000;

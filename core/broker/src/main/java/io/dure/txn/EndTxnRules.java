@@ -11,6 +11,10 @@ import java.util.Optional;
  * In version 2, each transaction has its own epoch. A request with the previous epoch is a retry. A
  * request with the current epoch refers to a transaction that the coordinator may not have seen
  * yet; such a transaction can be aborted at any time, but not committed.
+ *
+ * <p>The coordinator does not know the last outcome of an evicted ID, so a commit never succeeds.
+ * Its error is PRODUCER_FENCED, because Flink's committer logs that error and continues, whereas it
+ * restarts the job after INVALID_PRODUCER_ID_MAPPING.
  */
 final class EndTxnRules {
   private static final short MAX_CLIENT_EPOCH = Short.MAX_VALUE - 1;

@@ -19,6 +19,12 @@ import java.util.Set;
  * longest queue loses its oldest IDs. The newest of every queue remain, because their producers are
  * the most likely to continue. An ID whose transaction has timed out counts as reused: its producer
  * has yet to learn of the abort, and Spring would skip its records after a fencing.
+ *
+ * <p>With transaction version 2, a partition that does not fit gives TRANSACTION_ABORTABLE.
+ *
+ * <p>Before transaction version 2, a further transaction of the same producer does not count as
+ * another use. The newest IDs of a queue remain up to 1/128 of the usage: about 400 in a cluster
+ * with heaps of 256 MiB.
  */
 final class TxnAdmission {
   /** The fraction of the shard that one eviction frees, and above which an application is large. */

@@ -4,7 +4,12 @@ import io.dure.base.HeapSize;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Estimates the heap usage of a transactional ID in its coordinator. */
+/**
+ * Estimates the heap usage of a transactional ID in its coordinator.
+ *
+ * <p>An ID takes about 150 bytes plus its length, and during a transaction another 300 plus 28 per
+ * partition.
+ */
 final class TxnSize {
   /** The size of the table entry and the {@link Transaction}. */
   private static final int ID_BYTES = 112;

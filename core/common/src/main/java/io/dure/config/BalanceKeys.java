@@ -10,7 +10,11 @@ import static io.dure.config.ValueType.int64;
 
 import java.util.List;
 
-/** The settings of the balancer, and the rate limits for new replicas. */
+/**
+ * The settings of the balancer, and the rate limits for new replicas.
+ *
+ * <p>The lists support APPEND and SUBTRACT, so that concurrent changes do not overwrite each other.
+ */
 public final class BalanceKeys {
   public static final Section KEYS = new Section("Balancing and throttling");
 

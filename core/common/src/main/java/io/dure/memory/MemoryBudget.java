@@ -14,6 +14,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Owners that share a budget use {@link #tryReserve} or a {@link Reservation}. A core that has a
  * part to itself can instead {@link #admit} a command, and {@link #add} its changes as it applies
  * them.
+ *
+ * <p>A coordinator's part rejects, above 88 %, the new groups and transactional IDs of the largest
+ * application, if it uses an eighth of the part; above 93 %, all new ones; above 94 %, additional
+ * offsets, and the growth of groups and transactions that use more than 3 % of the part; and at 100
+ * %, anything that adds state. An application that keeps growing stops at 92 %, so the others can
+ * continue.
  */
 public final class MemoryBudget {
   /** The kinds of growth, in the order in which they are rejected as the budget fills. */

@@ -7,7 +7,29 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 
-/** All budgets of one broker. Thread-safe. */
+/**
+ * All budgets of one broker. Thread-safe.
+ *
+ * <p>A budget is exceeded only by data that the broker cannot reject, such as one message that is
+ * larger than the budget, or state that is replicated or already stored.
+ *
+ * <p>The budgets do not shrink to make room for these uses:
+ *
+ * <pre>
+ * recent records, cached for followers  1/32 of the heap, at most 48 MiB per event loop
+ * records queued for one follower       1/32 of the heap, between 6 and 24 MiB
+ * the keys of running compactions       5 % of the heap, with 1 to 64 MiB per event loop
+ * the console's cached schemas          up to 256, with 8 million characters in total
+ * group offsets of a mirror's source    up to 1/8 of the heap, a third of it for queues
+ * the description of the tail cache     a thousandth of its size, up to 4 % of the heap
+ * the keys of mirror verifications      up to 2 % of the heap
+ * validation of produced batches        4 MiB per event loop, 16 MiB per thread for large batches
+ * an oversized snappy block             1/8 of the heap, or at least 32 MiB
+ * an oversized zstd batch               128 MiB outside the heap
+ * growth of recompressed batches        1/8 of the heap; further batches get REQUEST_TIMED_OUT
+ * a decompressed record                 up to 32 MiB by default
+ * </pre>
+ */
 public final class MemoryBudgets {
   private final long heapBytes;
   private final MemoryBudget state = new MemoryBudget(0);

@@ -9,6 +9,10 @@ import java.util.List;
  * A way in which a mirror's copy differs from its source, or may differ. Components only report
  * findings; their {@link Kind} determines whether they block a promotion.
  *
+ * <p>An {@code OBSTACLE} blocks a promotion, a {@code DIFFERENCE} blocks it until accepted, and a
+ * {@code NOTE} is only shown. The codes are stored by name, so a new one needs the next feature
+ * level.
+ *
  * @param name the topic, partition, group, transactional ID or principal concerned, by which an
  *     operator accepts the finding; empty if there is none
  * @param amount the number that the code defines, or 0

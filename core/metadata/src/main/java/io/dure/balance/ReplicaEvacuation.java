@@ -7,6 +7,9 @@ import java.util.stream.IntStream;
  * Moves replicas off leaving brokers, adds missing replicas, separates replicas that share a rack
  * unnecessarily, and gives each partition a replica in the rack that should lead it. Each replica
  * is assigned to the broker that currently has the fewest. A replica that fits on no disk waits.
+ *
+ * <p>A partition that grows toward the default replication factor keeps an odd number of replicas,
+ * because a majority of two tolerates no failure.
  */
 final class ReplicaEvacuation {
   private final LayoutDraft draft;

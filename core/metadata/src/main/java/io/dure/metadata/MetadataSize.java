@@ -18,6 +18,9 @@ import java.util.stream.Stream;
 /**
  * Estimates the heap usage of the metadata on the controller, which has two images and the snapshot
  * buffers. Any broker may become the controller.
+ *
+ * <p>An ACL of a mirror takes about 2,000 bytes. A mirrored topic takes another 500 bytes, 600 per
+ * partition, and usually 12 overrides. Names and values count six times their length.
  */
 public final class MetadataSize {
   private static final int TOPIC_BYTES = 600;

@@ -20,6 +20,9 @@ import java.util.Optional;
  * <p>A broker's own metadata cannot show whether the cluster is below these levels before its
  * registration, because it may predate a finalization. For the same reason, brokers still declare
  * support for the retired levels.
+ *
+ * <p>If a broker of an earlier release is connected and {@code dure.version} would change, the node
+ * exits instead, because only the operator finalizes a running cluster.
  */
 public final class Migration {
   private static final String FORMER_PLACED_KEY = "balance.placed.by.hand";

@@ -8,6 +8,11 @@ import java.util.zip.CRC32C;
  * their source, and clusters count from 0, so the range starts where no other cluster's IDs are.
  * All IDs are below 2^53, which JSON parsers represent exactly.
  *
+ * <p>The range avoids that of the first source; other clusters in a chain are not compared. A
+ * running producer keeps its ID, so it must be restarted to write to a mirrored topic. The next
+ * producer of a transactional ID receives a new ID, after any open transaction is aborted with the
+ * old one.
+ *
  * @param start the first ID (inclusive)
  */
 public record ProducerIdRange(long start) {

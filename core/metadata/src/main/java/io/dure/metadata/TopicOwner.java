@@ -8,7 +8,12 @@ import io.dure.wire.WireError;
 import java.util.Map;
 import java.util.Optional;
 
-/** The component that controls a topic, and the actions that it forbids. Derived from the image. */
+/**
+ * The component that controls a topic, and the actions that it forbids. Derived from the image.
+ *
+ * <p>A topic has at most one owner: a mirror, a running restore, or the coordinators of groups or
+ * transactions. One table lists the actions that each owner forbids, and supplies their errors.
+ */
 public enum TopicOwner {
   NONE,
   /** A mirror, until the topic is promoted or failed over. */

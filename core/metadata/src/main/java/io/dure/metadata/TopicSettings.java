@@ -14,6 +14,12 @@ import java.util.Optional;
 /**
  * The effective settings of one topic, and the source of each. They are declared in {@link
  * TopicKeys}.
+ *
+ * <p>A topic that inherits {@code min.insync.replicas} is described with its commit quorum, because
+ * tools compare the value with the ISR. A value that Dure has derived has the source
+ * DEFAULT_CONFIG, so that no tool copies it into an override. A topic's own value is described as
+ * it was set, because Terraform and Strimzi's topic operator would otherwise set it again on every
+ * run.
  */
 public final class TopicSettings {
   /** The source of a value, in order of precedence. The codes are Kafka's. */

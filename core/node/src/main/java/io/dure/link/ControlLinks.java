@@ -30,6 +30,15 @@ import java.util.stream.Stream;
  * <p>The addresses in {@code meta.properties} are tried only until this process has registered. A
  * wrong responder's address is tried again after a second. Its rejection, or its certificate for
  * another name, does not stop a returning member, because it may belong to another cluster.
+ *
+ * <p>Each attempt resolves the name again. A broker whose links to and from the controller are both
+ * broken is reported only as offline.
+ *
+ * <p>A broker with an empty data directory cannot recognize a wrong responder. If a configured name
+ * leads to another cluster, the broker exits with that cluster's rejection, and must be started
+ * again once the name is correct. It joins that cluster if it has {@code --join}, or the ID and
+ * address of one of its voters, unless the clusters have different CAs or values of {@code
+ * CLUSTER_ID}.
  */
 public final class ControlLinks {
   /** Performs the decisions. No method may report an outcome before it returns. */

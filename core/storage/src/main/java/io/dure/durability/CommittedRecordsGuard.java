@@ -9,6 +9,9 @@ import java.util.Optional;
  * Detects a leader that lacks records that this replica knows to be committed. This happens only
  * after an unclean election, or after faults that no check has detected. This replica may then have
  * the last copy of those records, so it must not truncate them silently. Stateless.
+ *
+ * <p>A voter logs an error and, except for the metadata log, sets its directory aside, which {@code
+ * kafka-dump-log.sh} can read.
  */
 public final class CommittedRecordsGuard {
   private CommittedRecordsGuard() {}

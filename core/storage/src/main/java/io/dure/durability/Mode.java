@@ -11,6 +11,9 @@ package io.dure.durability;
  *               ▼                          Incomplete       ▼
  *           MarkFailed                                  MarkFailed
  * </pre>
+ *
+ * <p>While the mark is being written or removed, after an I/O error on it, and while the replica is
+ * incomplete, the log acknowledges only flushed records. An idle log returns to {@code Flush}.
  */
 public sealed interface Mode {
   /** The directory has no mark. */

@@ -17,6 +17,9 @@ import java.util.stream.Stream;
  * the log's event loop.
  *
  * <p>The recovery point lists all segments, so the interval grows by 4 MiB for each 256 of them.
+ *
+ * <p>A log advances its recovery point every 4 MiB, and when it rolls, becomes idle or is closed.
+ * Only every sixteenth recovery point is flushed, because losing one merely lengthens the recovery.
  */
 final class RecoveryPointManager {
   private static final int DURABLE_CHECKPOINT_EVERY = 16;

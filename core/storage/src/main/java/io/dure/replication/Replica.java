@@ -64,6 +64,13 @@ import java.util.Optional;
  * </ul>
  *
  * <p>Offsets count records, and every "end" is exclusive.
+ *
+ * <p>A replica tells a former leader of a newer epoch once, and does not repeat the message if it
+ * is lost.
+ *
+ * <p>The epoch of the last record counts for an election only if {@code leader-epochs} confirms it,
+ * since no checksum covers the epoch of a batch. Both {@code replica-states} files can lose their
+ * ends, which a power failure during an election also explains.
  */
 public final class Replica {
   /**

@@ -15,7 +15,16 @@ import io.dure.mirror.source.Sources;
 import io.dure.runtime.peer.RequestHandlers;
 import java.util.stream.Collectors;
 
-/** Assembles mirrors on one broker. */
+/**
+ * Assembles mirrors on one broker.
+ *
+ * <p>A change of a mirror returns when the receiving broker has applied it, or 3 s after the
+ * controller has. A report on mirrors omits the brokers that do not respond within 1.5 s, and a
+ * broker checks at most four sources at a time.
+ *
+ * <p>Mirrors are confined to one event loop, with two virtual threads for each connection to a
+ * source.
+ */
 public final class MirrorFeature implements BrokerFeature {
   private final Mirrors mirrors;
   private final CopyOffsetsHandler copiedOffsets;

@@ -30,6 +30,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Reads and registrations are repeated after an attempt with an unknown outcome. Other changes
  * are not, because a second deletion of the latest version would delete another one.
+ *
+ * <p>A broker that does not know the topic first catches up with the controller. During an election
+ * it tries for 4 s.
  */
 final class RegistryCall {
   /** The time within which an attempt may start. Some clients give up after 5 s. */

@@ -25,6 +25,11 @@ import java.util.TreeSet;
  * record, it founds a new cluster, and stops when a former member connects. A voter's listener may
  * not be more secure than the inter-broker listener. If a controller-only node has no other
  * listener, it must use the brokers' security protocol.
+ *
+ * <p>Without {@code --cluster} and {@code --join}, {@code controller.quorum.voters} applies or,
+ * failing that, {@code controller.quorum.bootstrap.servers}. A node with {@code
+ * process.roles=controller} hosts no replicas and is not advertised, unless its directory has
+ * belonged to a broker.
  */
 final class VoterMembership implements VoterSource {
   /**

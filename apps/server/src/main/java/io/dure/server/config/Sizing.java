@@ -10,6 +10,12 @@ import java.util.Optional;
  * The threads and caches of a broker, as chosen from its machine and its settings. Only the event
  * loops are started at once; other threads and the cache are created when they are first needed.
  *
+ * <p>There are two flush threads per event loop, between 16 and 64, and a quarter as many that open
+ * logs. Compaction, scrubbing and deletion have one thread per two loops, between 2 and 16. Other
+ * threads exist only while they have work: one per processor and at most one per 128 MiB of heap to
+ * validate large batches, and one for oversized ones; 44 for the backup; and 8 for each link to a
+ * mirror's source.
+ *
  * @param flushThreads the maximum number of concurrent blocking flushes
  * @param backgroundThreads the maximum number of threads for compaction, scrubbing and deletion
  * @param tailCacheBytes the size of the tail caches of all event loops together

@@ -30,6 +30,11 @@ import java.util.function.Consumer;
  * the other entries with COORDINATOR_LOAD_IN_PROGRESS, and keeps the partition in its listings for
  * the client's retry. A broker with outdated metadata returns that error immediately.
  *
+ * <p>A broker lists the partitions that have no leader, and those that it led in the last 2 s. An
+ * entry can still be omitted if the requests to two brokers are more than 2 s apart, or if its
+ * coordinator has just failed and the client learns this first. Other clients can miss any
+ * partition that moves between their requests.
+ *
  * @param <T> the type of the entries
  */
 public final class CoordinatorListing<T> {

@@ -7,6 +7,11 @@ import io.dure.wire.WireError;
 /**
  * The sender of a transactional request.
  *
+ * <p>After a timeout, a client with transaction version 2 receives TRANSACTION_ABORTABLE, because
+ * Spring repeats a poll after this error, but skips its rest after a fencing. Kafka Streams,
+ * recognized by {@code -StreamThread-} in its client ID, has no handler for that error, and older
+ * clients cannot obtain the new epoch. Both are fenced, as on Kafka.
+ *
  * @param isVersion2 whether the request adds its partitions to the transaction implicitly
  */
 public record TransactionalClient(

@@ -30,6 +30,12 @@ import org.apache.kafka.common.requests.FetchResponse;
 /**
  * Builds a fetch response in the version of the request, using a single cluster image. Confined to
  * the connection's event loop.
+ *
+ * <p>A Java consumer's fetch that was waiting when the leadership moved gets no leader hint. The
+ * KIP-848 consumer applies a hint in its background thread, and its position then needs a
+ * validation that only {@code poll} starts. Until then, {@code commitSync()} and {@code close()}
+ * omit the partition without an error. Without the hint, the position stays valid, and the consumer
+ * finds the leader in its next {@code poll}, at the cost of one request.
  */
 final class FetchResponseBuilder {
   private static final short FIRST_VERSION_WITH_STORAGE_ERROR = 6;

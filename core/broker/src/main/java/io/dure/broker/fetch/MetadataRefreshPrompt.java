@@ -23,6 +23,8 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
  * and is not known to have exited. Clients that do not report their software are excluded, because
  * kafkajs would rejoin its group. A Java consumer may still send its metadata request to the frozen
  * broker, and then waits for its timeout.
+ *
+ * <p>The prompted partition is delayed by one request in Java, and by about 0.5 s in librdkafka.
  */
 final class MetadataRefreshPrompt {
   /**

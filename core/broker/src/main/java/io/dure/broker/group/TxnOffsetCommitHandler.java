@@ -42,6 +42,11 @@ import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetComm
 /**
  * TxnOffsetCommit (API key 28): stores a group's offsets as part of a producer's transaction. The
  * group coordinator processes the commit once a {@link TransactionalWrite} permits it.
+ *
+ * <p>Unless the transaction is already open on the group's partition, the partition issues a guard,
+ * and the transaction coordinator confirms that the partition is part of the transaction. The guard
+ * is checked immediately before the coordinator decides, and nothing runs between that check and
+ * the append.
  */
 public final class TxnOffsetCommitHandler
     implements Handler<TxnOffsetCommitRequestData, TxnOffsetCommitResponseData> {

@@ -36,6 +36,14 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * hold for every caller.
  *
  * <p>The table is filled before the node starts, and is then only read.
+ *
+ * <p>A starting broker serves ApiVersions, SASL, Metadata, DescribeCluster,
+ * DescribeTopicPartitions, DescribeQuorum and DescribeConfigs, and {@code DescribeNode}, {@code
+ * RunCheckup} and {@code CollectDiagnostics}, from its last snapshot. An unknown topic has a
+ * retriable error. Any other Kafka API waits up to 3 s, except Produce, and then the connection is
+ * closed. Any other admin request receives REPLICA_NOT_AVAILABLE, after which the command line
+ * tries the next broker, and the console returns 503. {@code StartingBrokerTest} verifies this for
+ * every row.
  */
 public final class Operations {
   /** Describes the change that an admin request makes, without secrets. */

@@ -19,6 +19,9 @@ import java.util.Optional;
  *
  * <p>The error codes are Kafka's: UNKNOWN_SERVER_ERROR for compressed data that is cut short or has
  * incorrect offset deltas, and INVALID_RECORD for other malformed records.
+ *
+ * <p>Like Kafka, the broker accepts several gzip members or snappy streams in a batch, and bytes
+ * after a gzip or lz4 stream, although librdkafka or kafka-python cannot read them.
  */
 final class RecordValidator {
   /**

@@ -40,6 +40,11 @@ import org.slf4j.LoggerFactory;
  * for delivery times. A connection's later batches wait behind one that has left the event loop,
  * which preserves their order. While 1 MiB is waiting, the connection starts no further request.
  * The threads' time counts toward the client's {@code request_percentage}.
+ *
+ * <p>After decompression, the event loop's limit is 2 MiB per connection and turn, and 128 KiB once
+ * the turn has decoded 4 MiB; no recompression runs there. A task for a large batch has 16 MiB. An
+ * oversized batch has 256 MiB, or 32 times its size if that is more. Up to 16 of these wait, and
+ * further ones get REQUEST_TIMED_OUT.
  */
 final class ValidationQueues {
   private static final Logger LOG = LoggerFactory.getLogger(ValidationQueues.class);

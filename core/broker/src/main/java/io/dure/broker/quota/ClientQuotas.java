@@ -17,6 +17,11 @@ import java.util.Optional;
 /**
  * Enforces the client quotas in this node's latest image. As in Kafka, each node tracks usage
  * independently. Thread-safe.
+ *
+ * <p>Produce requests are counted on arrival and always accepted. Fetched records are counted
+ * before they are sent, and partition mutations before they are forwarded, with a refund if they
+ * are rejected. Connections are counted at their first request, because only that distinguishes a
+ * client from a broker.
  */
 public final class ClientQuotas {
   private static final Client OTHER_CLIENTS = new Client("", "");

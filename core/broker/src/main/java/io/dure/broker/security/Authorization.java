@@ -10,6 +10,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /**
  * Determines the permissions of the sender of each request from the ACLs in this node's latest
  * image. Thread-safe.
+ *
+ * <p>Clients treat a denial as final, so the creation of a topic is denied only after a short wait,
+ * in case another broker has just created it.
  */
 public final class Authorization {
   private static final Optional<Access> EVERYTHING = Optional.of(Access.ALL);

@@ -11,7 +11,12 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.zip.CRC32C;
 
-/** The client metrics subscriptions in a cluster image. Immutable. */
+/**
+ * The client metrics subscriptions in a cluster image. Immutable.
+ *
+ * <p>Like all user-supplied patterns, match patterns use RE2, whose linear time cannot stall an
+ * event loop. Lookaround and backreferences are rejected.
+ */
 final class Subscriptions {
   private static final String ALL_METRICS = "*";
 

@@ -25,6 +25,10 @@ import org.slf4j.LoggerFactory;
  * <p>A client receives the union of its matching subscriptions, with the shortest interval. A push
  * may expand to eight times {@code telemetry.max.bytes}, and may be a tenth of the interval early,
  * because rejected deltas would be lost. The console shows each broker's 200 most recent clients.
+ *
+ * <p>Each broker keeps the latest values in memory, for up to 16,384 clients, so sums restart when
+ * a client switches brokers. {@code /metrics} omits them, because the number of series would be
+ * unbounded.
  */
 public final class Telemetry {
   static final int MAX_CLIENTS = 16_384;

@@ -22,6 +22,9 @@ import java.util.function.Function;
  * would add milliseconds to a failover.
  *
  * <p>A response that describes more than 5,000 partitions does not wait.
+ *
+ * <p>The wait ends 300 ms after the exit. Cold code would take longer than the election's flushes,
+ * so the build trains the JVM's startup cache with a failover.
  */
 final class FailoverWait implements Runnable {
   private static final long MAX_WAIT_MS = 300;

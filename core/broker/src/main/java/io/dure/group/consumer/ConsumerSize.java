@@ -7,7 +7,12 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
 
-/** Estimates the heap usage of a KIP-848 group and performs admission checks for its members. */
+/**
+ * Estimates the heap usage of a KIP-848 group and performs admission checks for its members.
+ *
+ * <p>The members take about 800 bytes per group, 1,600 per member with one topic, and 100 per
+ * partition.
+ */
 public final class ConsumerSize {
   /** The size of a group's tables. */
   static final int GROUP_BYTES = 800;

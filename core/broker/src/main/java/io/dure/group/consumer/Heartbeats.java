@@ -13,6 +13,9 @@ import java.util.stream.Stream;
 /**
  * Handles ConsumerGroupHeartbeat requests, which members use to join, keep their session alive,
  * report their owned partitions, receive their assignment and leave.
+ *
+ * <p>The interval is 300 ms during a rebalance, and at least 2 ms per member, up to 5 s, which
+ * limits a group to 500 heartbeats per second.
  */
 public final class Heartbeats {
 

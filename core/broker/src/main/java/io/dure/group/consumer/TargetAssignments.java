@@ -20,6 +20,8 @@ import java.util.Set;
  * <p>The next assignment is delayed by 1 ms per ten members and partitions, so that members that
  * start together share it. If new partitions do not fit in memory, a group keeps its assignment and
  * retries every 10 s.
+ *
+ * <p>Racks only break ties.
  */
 public final class TargetAssignments {
 

@@ -11,6 +11,10 @@ import java.util.function.UnaryOperator;
  * revoked, because the coordinator could not determine whether the member has released it or is
  * about to start consuming it.
  *
+ * <p>A member that has missed responses is accepted while all partitions that it claims are still
+ * reserved for it. A commit may use an older member epoch (KIP-1251) if the member has owned all
+ * partitions in it since then.
+ *
  * @param claimedEpoch the epoch that the member sent. It stays the same while responses are being
  *     lost, even if the coordinator advances the member
  * @param owned the partitions that the member reports as owned, or empty if it sent no report

@@ -11,6 +11,9 @@ import java.util.TreeMap;
  * The members that hold suspect records, each with the one partition that may deliver to it. They
  * are not stored: each write of a leader replaces the claims of its partition, and a claim expires
  * if the leader fails.
+ *
+ * <p>Until a new coordinator has learned the claims, records are isolated only per response and
+ * partition.
  */
 final class IsolatedMembers {
   private record Claim(PartitionId partition, long untilMs) {}

@@ -7,7 +7,13 @@ import io.dure.rpc.SharePage;
 import io.dure.rpc.ShareRequest.DeliveryState;
 import java.util.List;
 
-/** Estimates the heap usage of share groups. */
+/**
+ * Estimates the heap usage of share groups.
+ *
+ * <p>A group takes about 400 bytes, plus 600 per member and 620 per partition. Its stored delivery
+ * state takes 160 bytes per 512 pending or 8,192 shelved records, and more if they are irregular.
+ * The stored key and time of a delayed or blocked record take 9 bytes, or 17 with key order.
+ */
 final class ShareSize {
   private static final int GROUP_BYTES = 400;
 

@@ -25,6 +25,10 @@ import java.util.Optional;
  *       state.
  *   <li>Nothing is written while the group has members.
  * </ul>
+ *
+ * <p>The states are stored without a step, so a request that is delayed past the final copy can
+ * reach a new coordinator with stale metadata. An empty group then repeats records, or skips some
+ * if it was reset backward on the source.
  */
 final class StateCopies {
   private final ShareTable table;

@@ -20,6 +20,11 @@ import java.util.stream.Stream;
  * without a revocation. Replacing a static member needs no epoch. The successor's target is
  * therefore written first, and a new coordinator starts an epoch if it finds a target without a
  * member.
+ *
+ * <p>A task is active in at most one member. It is in at most one member of a process, because they
+ * share a state directory. It changes its role in one response, so that its stores stay open. A new
+ * epoch is written before the change that causes it, so a change is assigned even if a decision is
+ * committed only in part.
  */
 public final class StreamsMembership extends Membership<TaskKey, StreamsMember> {
   private final StreamsGroup group;

@@ -9,7 +9,12 @@ import io.dure.group.streams.Topology.Subtopology;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Estimates the heap usage of a streams group. */
+/**
+ * Estimates the heap usage of a streams group.
+ *
+ * <p>The members take about 1,200 bytes per group and 1,500 per member, 500 for each subtopology of
+ * a member, 200 per active or standby task, and the topology.
+ */
 final class StreamsSize {
   /** The size of a group's tables. */
   static final int GROUP_BYTES = 1_200;

@@ -28,6 +28,9 @@ import org.slf4j.LoggerFactory;
  * long as it does, because its handshake reveals duplicate IDs and outdated data directories. They
  * have a limit of their own, so they neither displace clients nor use the reserve for control
  * connections.
+ *
+ * <p>A broker accepts an eighth of {@code max.connections} of these connections in addition to
+ * those of clients.
  */
 final class ReplicationLinks {
   private static final Logger log = LoggerFactory.getLogger(ReplicationLinks.class);

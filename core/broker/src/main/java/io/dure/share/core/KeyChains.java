@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Chains grow only at the tail, so a redrive restarts the scan. Held records stay locked
  * meanwhile, and block the earlier records of their keys.
+ *
+ * <p>The scan continues past blocked records as far as memory allows. A fetch receives at most the
+ * deliverable and acquired records divided by the number of members, because the first members
+ * would otherwise take all keys.
  */
 final class KeyChains {
   private final PendingRecords records;

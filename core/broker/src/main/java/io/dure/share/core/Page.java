@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Unscanned and dead records are <em>shelved</em>: they leave the arrays, and are kept as {@link
  * Runs}, which take little or no memory for each record. The counts include them.
+ *
+ * <p>If delivery times follow the offsets, each shelved record is read about twice. With random
+ * times, every rescan reads all of them.
  */
 final class Page {
   static final int MAX_RECORDS = 512;

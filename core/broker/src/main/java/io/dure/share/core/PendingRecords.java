@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  * The pending records of a share-partition, in pages that together cover all offsets. Each page
  * counts its records by state and knows its earliest due time, so a search skips whole pages and no
  * record needs a timer. Methods ignore {@linkplain Page shelved} records unless they say otherwise.
+ *
+ * <p>A page has about 512 records. Due times use the brokers' agreed clock, and locks a monotonic
+ * one. A transaction marker is acquired like a record, as in Kafka, but never becomes a dead
+ * letter.
  */
 final class PendingRecords {
   final StateCounts counts = new StateCounts();

@@ -18,6 +18,14 @@ import java.util.function.Supplier;
 /**
  * Prepares and compares the states that move from one topic to another. A state may lose
  * completions on its way, which repeats records, but it never gains one.
+ *
+ * <p>A state that is too large is cut, like one that exceeds the target's log. A first transfer
+ * begins with a reset to the start offset. A later one lowers the stored end if necessary, and then
+ * writes as a leader does, so an interruption leaves each offset in its old or its new state.
+ *
+ * <p>The header marks the state as a <em>copy</em> until a leader has delivered from it. Monitoring
+ * loads a standby's share-partitions, which must not stop the mirror from replacing them. A leader
+ * leaves the dead letters of a copy to the source.
  */
 public final class StateTransfer {
   /** Offsets from {@code from} (inclusive) to {@code to} (exclusive). */

@@ -12,6 +12,8 @@ import java.util.TreeMap;
  * Tracks the {@link BrokerDuty} of each broker and the time at which each offline broker went
  * offline. A new controller does not know these times, so the grace period restarts after a
  * controller change.
+ *
+ * <p>Replicas on an offline broker are not moved until {@code balance.grace.ms} has passed.
  */
 final class BrokerDuties {
   private final ControllerContext context;

@@ -23,6 +23,8 @@ import java.util.function.Supplier;
  * Responds to DescribeBalance with the moves that the balancer would make, even if it is disabled,
  * and the reassignments in progress. Commands that arrive during a dry run share the next one, so
  * each response reflects all changes before its command.
+ *
+ * <p>A response has at most 2,000 planned moves, with their reasons.
  */
 final class DryRuns {
   /** The maximum number of planned moves, and of reassignments in progress, in a response. */

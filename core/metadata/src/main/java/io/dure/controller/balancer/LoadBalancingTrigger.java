@@ -17,6 +17,10 @@ import java.util.function.Supplier;
 /**
  * Collects the loads, and checks them periodically. Disk usage and traffic have a watch each, so
  * that uneven traffic never copies data.
+ *
+ * <p>Leaders report their partitions when a size changes by 2 % or a rate by 5 %. The controller
+ * balances by these loads only when every live leader has reported 90 % of its partitions. {@code
+ * TrafficPlanningTest} checks the result on synthetic clusters.
  */
 final class LoadBalancingTrigger {
   /**

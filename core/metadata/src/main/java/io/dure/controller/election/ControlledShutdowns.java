@@ -14,6 +14,8 @@ import java.util.Set;
  * Moves leadership away from a process that is shutting down, by planned elections, while it still
  * responds. The process repeats its request until it no longer leads any partition, so little state
  * is needed here.
+ *
+ * <p>The process repeats that request for up to five seconds.
  */
 public final class ControlledShutdowns {
   private final ControllerContext context;

@@ -19,6 +19,10 @@ import java.util.TreeSet;
 /**
  * Delays partition elections that have a bare majority while {@link Assurance#requiresWait}, and
  * reports these waits for all partitions together.
+ *
+ * <p>The wait restarts whenever the missing broker responds for another replica, because it may
+ * still be opening its logs. Partitions count the wait of the metadata quorum toward their own. An
+ * offline broker that is not a voter can cause a second wait.
  */
 final class MissingReplicaWaits {
   /**

@@ -23,6 +23,10 @@ import java.util.List;
  * known to be open, because until then an election still needs the sole voter. A sole voter rejects
  * writes as soon as its topic no longer allows it. An election then restores the other replica's
  * vote, even if that is offline.
+ *
+ * <p>The other replica is suspended when its broker is fenced, when it responds as incomplete, or
+ * when its leader is stuck. It stays in the list of replicas, so the balancer and Kafka's tools see
+ * no reassignment. It catches up without a throttle.
  */
 record SoleVoters(ControllerContext context) {
   /** Returns whether the topic of a partition lets one replica of this set continue alone. */

@@ -22,6 +22,8 @@ import java.util.Set;
  *
  * <p>No rack keeps a majority of the voters if the brokers are in at least three racks. A cluster
  * has three voters instead of five if that is the only way to achieve this.
+ *
+ * <p>A cluster that grows from one voter to three briefly has two, and needs both.
  */
 public final class QuorumVoterPlanner {
   private static final long VOTER_GRACE_MS = 60_000;

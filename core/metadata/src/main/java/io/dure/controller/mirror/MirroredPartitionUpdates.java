@@ -16,6 +16,11 @@ import java.util.Set;
 /**
  * Records the states that leaders request for mirrored partitions. An update is a compare-and-set
  * that is fenced by the leader epoch; the leader learns the outcome from the returned state.
+ *
+ * <p>Each fetch carries the source's epoch of the last copied batch, which reveals a truncation.
+ * That epoch is not in the log, so the leader records each new one in the metadata log before
+ * appending its first batch. It first waits until its whole log is committed, so every later leader
+ * can derive the epoch.
  */
 public final class MirroredPartitionUpdates {
   private final ControllerContext context;

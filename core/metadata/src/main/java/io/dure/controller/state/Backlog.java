@@ -13,6 +13,9 @@ import java.util.function.Supplier;
  * <p>The steps between two {@linkplain #refill refills} share one budget, because a turn of the
  * event loop may deliver many events. In a small cluster, every job completes in the step that
  * submits it.
+ *
+ * <p>A new topic is created in one batch, with the leaders of its first 1,000 partitions; a job
+ * appoints the others. Requests for ACLs, users, quotas and mirrors are decided in one step.
  */
 public final class Backlog {
   /**

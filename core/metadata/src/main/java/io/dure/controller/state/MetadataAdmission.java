@@ -21,6 +21,9 @@ import java.util.TreeMap;
  * Rejects requests that would make the metadata larger than its memory budget, or give a broker
  * more replicas than fit into its heap. All brokers are assumed to have the controller's heap size.
  * The controller's own records, deletions and broker settings are exempt.
+ *
+ * <p>Overrides for groups and client metrics are rejected above 88 % of the budget, and those for
+ * topics at 100 %.
  */
 public final class MetadataAdmission {
   /**

@@ -21,7 +21,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Restores and erases the topics that {@link TopicDeletions} has retained. */
+/**
+ * Restores and erases the topics that {@link TopicDeletions} has retained.
+ *
+ * <p>A purge identifies the deletion by topic ID and time, so a delayed one cannot erase a restored
+ * topic.
+ */
 public final class DeletedTopics {
   private final ControllerContext context;
 

@@ -12,6 +12,9 @@ import java.util.UUID;
  * controller stores a new token here and then in the backup before each restore point. A cluster
  * that finds an unknown token there is not the only writer.
  *
+ * <p>The claim also identifies a backup that has been moved or copied: the metadata has the last 16
+ * tokens, and recognizes older ones from the last 64 terms of a controller.
+ *
  * @param earlier the tokens that the backup may still have as its newest
  * @param firstSeries no point uses an earlier series. Raised when the objects may be lost or
  *     foreign

@@ -10,6 +10,8 @@ import java.util.Optional;
  * <p>After a loss, expiry waits for a tenth of the retention, and at most an hour, so that points
  * that return are recognized.
  *
+ * <p>A new controller does not notice the loss of only its predecessor's last point.
+ *
  * @param stored the number of points from {@code fromMs} to {@code untilMs}, both inclusive
  * @param missing the number of further points that have disappeared
  * @param noticedMs the time at which {@code missing} has last grown

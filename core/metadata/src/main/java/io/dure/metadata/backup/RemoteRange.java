@@ -21,6 +21,9 @@ import java.util.stream.Stream;
  * retention is applied again. Chunks that were uploaded meanwhile lack their epochs, so later
  * records begin a span of their own.
  *
+ * <p>A range has at most 1,000 spans in 100 series, and keeps its last 200 leader epochs. {@code
+ * backup create --full} adds a series only to a range with fewer than ten.
+ *
  * @param version increases with each change, so that a delayed one is rejected
  * @param spans ascending ranges of offsets. The records between two spans are lost, and an operator
  *     has accepted that

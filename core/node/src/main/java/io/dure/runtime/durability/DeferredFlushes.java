@@ -13,6 +13,9 @@ import java.util.function.LongSupplier;
  * <p>Each event loop flushes at most 100 logs in {@code Memory} mode per second because of their
  * age, so that a thousand slow ones do not exhaust the device's operations. At low load, it flushes
  * 20 journaled logs per second.
+ *
+ * <p>A log in Memory mode is flushed after a second or 16 MiB. It uses the page cache, because a
+ * process crash must lose nothing.
  */
 public final class DeferredFlushes {
   /** Ticks flush the logs that have waited for this time, even without any progress. */

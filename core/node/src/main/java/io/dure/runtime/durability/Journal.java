@@ -38,6 +38,9 @@ import org.slf4j.LoggerFactory;
  * <p>While none of the {@link JournalFiles} is free, entries are rejected and their logs must be
  * flushed. Callable from all event loops; only the running {@link FlushQueue} task writes, and
  * there is at most one such task.
+ *
+ * <p>A log uses the journal from its fourth append. While 32 MiB of entries wait for the device,
+ * further appends bypass it.
  */
 public final class Journal {
   private static final Logger LOG = LoggerFactory.getLogger(Journal.class);

@@ -22,6 +22,9 @@ import java.util.function.Consumer;
  *   <li>A missing journal is not recreated while a mark refers to it, so every startup detects the
  *       loss.
  * </ul>
+ *
+ * <p>The four files are reused, so that a flush need not extend them. Each holds 32 MiB for every
+ * 250 logs, up to 256 MiB.
  */
 final class JournalFiles {
   private static final String NAME = "journal.";

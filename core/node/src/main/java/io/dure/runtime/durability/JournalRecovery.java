@@ -22,7 +22,11 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the {@link Journal} files left by earlier processes. Thread-safe after construction. */
+/**
+ * Reads the {@link Journal} files left by earlier processes. Thread-safe after construction.
+ *
+ * <p>The entries take 4 bytes each of the budget {@code indexes}, up to 10 MB.
+ */
 final class JournalRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(JournalRecovery.class);
 

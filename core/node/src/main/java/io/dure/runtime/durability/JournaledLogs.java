@@ -11,6 +11,9 @@ import java.util.function.LongSupplier;
  * writes are late, which slows the producers before either is full. Accessed only from that loop.
  *
  * <p>Every log is flushed once while the journal fills 1.75 files or the cache's size is appended.
+ *
+ * <p>A segment is written in pieces of up to 2 MiB. File systems that reject {@code O_DIRECT} use
+ * the page cache.
  */
 public final class JournaledLogs {
   /** Every log is flushed once while the journal fills this many of its four files. */

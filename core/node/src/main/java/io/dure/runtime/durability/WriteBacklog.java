@@ -13,6 +13,9 @@ import java.util.function.LongSupplier;
  * disk's rate, because mirrors and restores fill the backlog without waiting. A follower drops
  * appends of 8 KiB or more once its own backlog has been above five times the limit for 250 ms, and
  * then catches up at its disk's pace.
+ *
+ * <p>Topics with {@code durability=replicated} are not counted, because their flushes are deferred
+ * on purpose.
  */
 public final class WriteBacklog {
   static final long QUEUE_MS = 250;

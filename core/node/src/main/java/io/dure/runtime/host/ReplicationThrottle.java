@@ -26,6 +26,8 @@ import java.util.Map;
  * <p>A permitted send may exceed a limit by its own size, which delays the next send accordingly.
  *
  * <p>A learner receives old records 1 MiB at a time, so that new ones are not queued behind them.
+ *
+ * <p>Several leaders can each use a follower's full rate.
  */
 public final class ReplicationThrottle {
   /** Capacity of a bucket, in milliseconds of its rate. */

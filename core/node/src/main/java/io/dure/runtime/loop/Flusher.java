@@ -19,6 +19,9 @@ import java.util.concurrent.locks.ReentrantLock;
  *
  * <p>A task that throws stops the flusher and the node. A failed flush is never retried, because
  * the page cache may have dropped the data that it could not write.
+ *
+ * <p>The journal, the metadata log and {@code replica-states} go first, because all partitions
+ * depend on them.
  */
 public final class Flusher implements FlushQueue, AutoCloseable {
   private record Work(Runnable work, Executor owner, Runnable done) {}

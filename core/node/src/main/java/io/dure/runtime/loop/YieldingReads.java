@@ -10,6 +10,9 @@ import java.util.function.LongSupplier;
  * Runs reads from the device so that they leave room for flushes, which producers wait for. While
  * the broker is flushing, each read is followed by a pause of a multiple of its own duration.
  * Without flushes, reads run at full speed. Thread-safe.
+ *
+ * <p>The loads for followers come first and do not pause, because a follower must read faster than
+ * producers write.
  */
 public final class YieldingReads implements FlushQueue {
   /** A longer read indicates a stalled device, for which a longer pause does not help. */

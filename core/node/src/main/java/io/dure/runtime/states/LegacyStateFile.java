@@ -18,6 +18,25 @@ import java.util.zip.CRC32C;
  * Reads version 1 of {@code replica-states}, which clusters with {@code dure.storage.version} 0
  * have written. The file is a sequence of rows with the fields of a replica's state. Other entries
  * use reserved partition indexes.
+ *
+ * <p>The file has 36-byte entries, and ends at a torn one. Any other unreadable entry is damage.
+ *
+ * <pre>
+ * bytes     field
+ * 16, 4, 4  topic ID, partition, adopted epoch
+ * 4         joined epoch; -2 if incomplete; -3 - E if incomplete after joining E
+ * 4         node voted for; -1 for none; -2 for a deleted replica; -3 for a note
+ * 4         CRC-32C of the preceding 32 bytes
+ *
+ * partition of a note  meaning
+ * -1 - N               DurableEnd of partition N, in place of both epochs
+ * -2147483648          Started, in the ID and adopted epoch fields
+ * -2147483647          InDoubt
+ * -2147483646          first entry: the adopted epoch counts the entries written atomically with it
+ * -2147483645          Registered, in place of both epochs
+ * -2147483644          last entry of a write: the adopted epoch is the write's start position
+ * -2147483643          Closed, in the ID field
+ * </pre>
  */
 final class LegacyStateFile {
   private static final int ROW_BYTES = 36;

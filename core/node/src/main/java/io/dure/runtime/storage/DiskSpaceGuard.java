@@ -20,6 +20,10 @@ import org.slf4j.LoggerFactory;
  * record may require a new segment and a replica that cannot write goes offline.
  *
  * <p>Between file system queries the guard subtracts the bytes reported to it. Thread-safe.
+ *
+ * <p>Heartbeats report whether a broker rejects records, and the controller then prefers any other
+ * replica as the leader, without the usual delay. A broker that shuts down still hands over to a
+ * full disk, which can serve reads.
  */
 public final class DiskSpaceGuard {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSpaceGuard.class);

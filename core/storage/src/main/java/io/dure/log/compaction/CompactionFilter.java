@@ -23,6 +23,9 @@ import java.util.Optional;
  *
  * <p>A batch is also retained unchanged, with the later tombstones, if it would grow beyond twice
  * its size plus 16 MiB with its codec's default level.
+ *
+ * <p>Each producer's last five batches are preserved, because the latest may still be truncated
+ * while an earlier one is retried.
  */
 final class CompactionFilter {
   private static final long NO_HORIZON = -1;

@@ -21,6 +21,9 @@ import java.util.function.Consumer;
  *
  * <p>The search also covers the clean batches whose tombstones may be purged. A tombstone is thus
  * removed only by a compaction that removes the older values too, whatever earlier ones have left.
+ *
+ * <p>The file has about 20 bytes per record. With default segments, eight loops and 819 MiB of
+ * heap, one pass covers 94 million dirty records. An unchanged segment is not written.
  */
 final class KeySearch implements AutoCloseable {
   /** The keys of a batch with more records are not buffered; it is decoded twice instead. */

@@ -8,6 +8,10 @@ import java.util.function.Supplier;
 /**
  * Decides where the {@link Load}s of one log run. A read has the same result and the same errors in
  * both cases. Confined to the log's event loop.
+ *
+ * <p>The outcome of a read that waits is {@code Loading}, a case of a sealed type that no caller
+ * can mistake for a failure or for the end of the log. Only truncating and repairing a log run
+ * their loads on the event loop, as they do their flushes.
  */
 public final class Loader {
   private record Failure(Object key, DiskException cause) {}

@@ -15,6 +15,9 @@ import org.apache.kafka.common.utils.internals.CloseableIterator;
  *
  * <p>A batch has the limit of Produce. Beyond 32 MiB or 65,536 headers, a record keeps its key and
  * 1 MiB of headers, and a checksum replaces its value.
+ *
+ * <p>Replication and backups copy a malformed batch. A timestamp lookup uses its header, compaction
+ * retains it, and a coordinator skips it.
  */
 public final class BatchRecords {
   /** A larger record of a compressed batch is {@linkplain AbridgedRecord abridged}. */

@@ -10,6 +10,8 @@ import java.util.Optional;
  * Verifies that consumers can decode the records of a batch. Keys, values and headers are skipped
  * as they are decompressed, so nothing is allocated for a record, whatever its size. Not
  * thread-safe.
+ *
+ * <p>Only a snappy block must fit in the heap as a whole.
  */
 public final class RecordScanner {
   /** Any produced batch may expand to this size. */

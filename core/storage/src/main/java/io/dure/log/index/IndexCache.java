@@ -11,6 +11,8 @@ import java.util.function.LongConsumer;
 /**
  * The recently used index pages of all logs of an event loop. The descriptions of their closed
  * segments count against the same budget, and displace pages. Confined to that loop.
+ *
+ * <p>A page has 256 entries.
  */
 public final class IndexCache {
   /** The heap that a closed segment needs while it is not read. */

@@ -12,6 +12,10 @@ import java.util.OptionalLong;
  * <p>A snapshot without times counts from the modification time of its file. Batches that are
  * replayed after a crash or a truncation count from the replay. Each check for expired producers
  * requests a snapshot, so this applies only to recent batches.
+ *
+ * <p>Each replica removes a producer that has no open transaction and has not written for {@code
+ * producer.id.expiration.ms}. A producer that expired early could duplicate its records.
+ * DescribeProducers returns the timestamp of the last batch, as in Kafka.
  */
 record WriteTimes(Collection<Producer> producers, ProducerTracker tracker) {
   /** Converts the times of a loaded table. A batch that was replayed counts as written now. */

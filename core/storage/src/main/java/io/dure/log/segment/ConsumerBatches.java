@@ -19,6 +19,10 @@ import java.util.function.LongFunction;
  * remaining records precede the requested offset. A response that ends before the available records
  * counts as the partition's size limit toward {@code fetch.min.bytes}, because waiting cannot
  * enlarge it.
+ *
+ * <p>The last empty batch is returned when the fetch times out, because the Java consumer and
+ * librdkafka need it. It is withheld from requests below version 11 without a fetch session, which
+ * kafka-go and kafka-python 2.0 send.
  */
 public final class ConsumerBatches {
   private ConsumerBatches() {}

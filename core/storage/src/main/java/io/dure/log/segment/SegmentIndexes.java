@@ -19,6 +19,11 @@ import java.util.function.Function;
  * open, so an append reads nothing. Confined to the log's event loop.
  *
  * <p>After a mismatch, a load rebuilds both indexes, at most once in three minutes.
+ *
+ * <p>One TiB in segments of 1 GiB has up to 5,120 files. Its indexes take 5 GiB with batches of up
+ * to 4 KiB, a quarter of that with 16 KiB, and 34 bytes per aborted transaction. A segment that was
+ * read in the last minutes needs about 1 KB of heap outside the budgets. Startup checks the size of
+ * each closed segment, but does not read it.
  */
 public final class SegmentIndexes {
   /** An index whose last entry is further than this from the end of its segment was cut short. */

@@ -34,6 +34,9 @@ import java.util.stream.Collectors;
  * erasure, because a broker's image may be too old to tell that the topic is live. A name is
  * resolved to IDs through the points, so that a recreated topic is not purged instead. The marker
  * is stored before the chunks are deleted, so that they are not reported as damage.
+ *
+ * <p>Points are not rewritten: they keep the topic's name and settings, and readers skip a topic
+ * that has a marker. Other locations are reported, but not changed (invariant 5).
  */
 record PurgeRequests(BackupServices services) {
   /** Each is held in memory while it is searched. */

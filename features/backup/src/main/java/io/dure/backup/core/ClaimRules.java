@@ -18,6 +18,15 @@ import java.util.stream.Stream;
  * Decides whether a cluster may write to the backup at its location (invariant 5), and whether the
  * series there can be continued (invariant 4). A backup is recognized by its newest claim, so its
  * URL does not matter.
+ *
+ * <p>If the newest claim in the store is the cluster's, and no later one was stored, the series
+ * continue. If a later one was stored elsewhere, new series begin: the backup was copied while the
+ * cluster ran, so it may lack chunks. An unknown claim stops the backup until {@code --take-over},
+ * and new series then begin.
+ *
+ * <p>A new location without a claim gets new series. If the location has had a claim, or a location
+ * of remote records has none either, the backup stops until it returns or until {@code
+ * --take-over}.
  */
 public final class ClaimRules {
   /** Covers the claims whose requests have failed, but may still arrive. */

@@ -13,6 +13,11 @@ import java.util.Optional;
 /**
  * Decides for one partition of a cut whether the point reuses the chunks of its predecessor, and
  * which chunks the leader may continue otherwise (invariants 4 and 7).
+ *
+ * <p>Twice per retention, the leader of a compacted partition compares the numbers of records in
+ * its log and its series. If they differ, it begins another series. A value that compaction has
+ * removed thus stays for at most half a retention in new points, and one more in old ones
+ * (invariant 7).
  */
 public final class CutRules {
   /** An odd number near 2^64 divided by the golden ratio, whose multiples are spread evenly. */

@@ -19,6 +19,10 @@ import java.util.stream.Collectors;
  * The replay of {@code __consumer_offsets} discards pending offsets at a gap, because a later
  * marker would commit them. Offsets between the spans of a point were accepted in the source
  * cluster, and follow the same rules.
+ *
+ * <p>A leader covers a gap with empty batches, and first ends the open transactions, because the
+ * marker of a producer's next transaction would otherwise commit records whose abort marker is
+ * lost.
  */
 public final class GapRules {
   private GapRules() {}

@@ -9,6 +9,12 @@ import java.util.List;
 /**
  * Selects the small chunks that are stored again as one, so that the requests of a reader follow
  * the amount of data, and not the number of restore points.
+ *
+ * <p>The sweep stores 16 or more consecutive small chunks again as one chunk of at most 4 MiB. An
+ * earlier point cannot use a chunk that ends after its named one, so the small chunks stay until
+ * such points have expired. The replacement is read back directly before their deletion. The same
+ * rewrite removes deleted records from the start of a chunk, after a tenth of the retention
+ * (invariant 7).
  */
 public final class MergeRules {
   public static final int MIN_CHUNKS = 16;

@@ -18,6 +18,8 @@ import java.util.stream.Collectors;
 /**
  * Compares the startup settings of the nodes. The retention must not depend on which of them is the
  * controller, or one node with a shorter value would delete the older points (invariant 1).
+ *
+ * <p>Without a cluster-wide retention, the longest startup value of any node applies.
  */
 public final class SettingRules {
   private static final int MAX_LISTED = 10;

@@ -13,7 +13,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Decides which chunks of a series are deleted, and which are missing (invariants 1, 7 and 8). */
+/**
+ * Decides which chunks of a series are deleted, and which are missing (invariants 1, 7 and 8).
+ *
+ * <p>The sweep checks all current spans, and the newest, the oldest and one random point.
+ */
 public final class SweepRules {
   /**
    * What may need the chunks of a partition.

@@ -15,6 +15,9 @@ import java.util.function.Supplier;
  * Runs blocking tasks on other threads, and limits their time without {@link Progress}. A task that
  * waits for a thread shares the progress of its lane, so it outlasts slow transfers, but not
  * hanging ones. Confined to the home event loop.
+ *
+ * <p>A request to S3 fails after {@code backup.request.timeout.ms} without progress, and a task
+ * after three times that, so a slow transfer or a long listing finishes.
  */
 public final class StoreTasks {
 

@@ -15,6 +15,10 @@ import java.util.stream.Collectors;
 /**
  * Selects the topics that a point omits, so that one partition without a leader or a quorum does
  * not stop the backup of all others. Confined to the home event loop.
+ *
+ * <p>A cut omits deleted topics, and topics with a partition that has had no leader or no quorum
+ * for 5 s, except internal topics and the schema registry's. The point names an unavailable topic
+ * and the last point that has it, from which on no point expires.
  */
 final class UnavailableTopics {
   /** A point waits this long for an election, unless the interval is very short. */

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A download that a reader is waiting for may use all of the space, and waits for its turn.
  * Reading ahead uses at most half, in equal parts, so that it never blocks another reader.
+ *
+ * <p>A lock hands each file over from the thread that fills it, which may have timed out.
  */
 public final class Downloads {
   private static final int MAX_FILES = 512;

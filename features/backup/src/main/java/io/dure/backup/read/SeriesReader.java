@@ -21,6 +21,10 @@ import java.util.function.Supplier;
  *
  * <p>The pieces and the distance by which it reads ahead grow with each piece, so a client that
  * reads one record causes few requests.
+ *
+ * <p>The reader selects the fewest chunks that cover the offsets, and downloads them in pieces of
+ * up to 8 MiB, with up to 16 requests in flight. Each piece is verified in a temporary file, and
+ * then sent like a part of a segment.
  */
 public final class SeriesReader {
   private static final int MIN_PIECE_BYTES = 256 << 10;

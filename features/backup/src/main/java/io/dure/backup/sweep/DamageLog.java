@@ -44,6 +44,8 @@ import org.slf4j.LoggerFactory;
  * finding requires that the backup has a claim before and after the read, because an unmounted
  * directory would otherwise offer all its records to be given up. An accepted gap keeps a marker
  * until its points expire, because they still lack the offsets.
+ *
+ * <p>Before a controller's first check, it reports known damage, but never its absence.
  */
 final class DamageLog {
   static final int CONCURRENT_CHECKS = 8;

@@ -38,6 +38,9 @@ import java.util.stream.Stream;
 /**
  * Purges topics, expires restore points and sweeps the chunks, during one term of this node as the
  * active controller. Confined to the home event loop.
+ *
+ * <p>A page of 1,000 keys costs one request, so after a sweep the controller skips about one point
+ * per ten pages, but at most an hour or a tenth of the retention.
  */
 public final class Maintenance {
   /** A sweep lists all chunks, so it follows only some points of a large backup. */

@@ -35,6 +35,9 @@ import java.util.function.BooleanSupplier;
  *
  * <p>It reads each span from the own backup alone, and fills the gaps from the span's locations. A
  * copy that an operator or an earlier leader has made is therefore verified, and not repeated.
+ *
+ * <p>The leader commits the part that it has read as complete, at least every 30 s. {@code backup
+ * status} lists the locations of the rest.
  */
 public final class SpanCopier {
   private static final long ROUND_MS = 1_000;

@@ -16,7 +16,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Implements {@link RemoteLogs} on the backup's objects. */
+/**
+ * Implements {@link RemoteLogs} on the backup's objects.
+ *
+ * <p>DeleteRecords changes the version of the range even if that is empty, because a delayed
+ * extension could otherwise bring the records back.
+ */
 public final class Tiers implements RemoteLogs {
   private static final int MAX_SEARCHES = 64;
   private static final int MAX_WAITERS = 16;

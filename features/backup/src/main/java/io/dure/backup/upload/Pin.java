@@ -8,6 +8,9 @@ import java.util.Optional;
 /**
  * A partition's records as of the start of a cut.
  *
+ * <p>A leader gives up a pin that keeps deleted files on a nearly full disk, which fails the
+ * attempt instead of the producers.
+ *
  * @param isCompacted see {@link BackupLog#mayHaveCompacted}
  */
 record Pin(int epoch, LogView view, double bytesPerOffset, boolean isCompacted) {

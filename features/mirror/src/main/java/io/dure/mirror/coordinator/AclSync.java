@@ -25,7 +25,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/** Copies the ACLs of a mirror's source, as {@link CopiedAcls} decides. */
+/**
+ * Copies the ACLs of a mirror's source, as {@link CopiedAcls} decides.
+ *
+ * <p>Additions precede removals, with denials added first and removed last, so no client is
+ * interrupted. A topic's ACLs precede its creation, and a group's precede its offsets.
+ */
 public final class AclSync {
   private static final int ACLS_PER_REQUEST = 1_000;
   private static final int EXAMPLES = 4;

@@ -21,6 +21,9 @@ import java.util.function.Predicate;
 /**
  * The owner of a group ID that the source uses. Only a group that belongs to the mirror gets ACLs
  * and settings, so the source has no authority over the applications of this cluster.
+ *
+ * <p>A local application can still take a free ID before its offsets arrive, and a reset of a local
+ * share group on a mirrored topic looks like a copied offset until its next fetch.
  */
 enum GroupOwner {
   MIRROR,

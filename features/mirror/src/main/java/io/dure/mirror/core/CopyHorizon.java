@@ -5,6 +5,10 @@ import java.util.Optional;
 /**
  * Tracks the last time at which a copy was complete. Every tombstone and marker that the copy lacks
  * was committed after that time, so the source retains it for {@code delete.retention.ms} more.
+ *
+ * <p>A partition stops if it receives compacted data later, or an emptied marker of an open
+ * transaction. For compacted topics, the time is stored periodically, so that it survives a
+ * restart.
  */
 final class CopyHorizon {
   /** The source's high watermark at or after a wall-clock time. */

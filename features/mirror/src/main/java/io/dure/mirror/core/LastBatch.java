@@ -9,6 +9,9 @@ import java.util.Optional;
  * The identity of a copy's last batch. Compaction on either cluster may rewrite a batch, but
  * preserves its offsets and its producer.
  *
+ * <p>A source that was restored from a snapshot reuses epochs, so after any interruption, the
+ * leader fetches and compares its last batch. A removed or unreadable batch cannot be compared.
+ *
  * @param end exclusive
  * @param checksum empty if compaction has rewritten the batch
  */

@@ -29,6 +29,11 @@ import java.util.Optional;
  *       does not verify the topic ID. The leader then aborts open transactions, whose markers may
  *       be gone, and deletes all earlier records, so no key keeps an outdated value.
  * </ul>
+ *
+ * <p>A recreated topic has another ID, which is read again after each request by name. Another
+ * cluster at the address is detected on every connection by its ID; the mirror then waits instead
+ * of stopping. A stop that {@code mirror verify} causes survives resuming, because copying would
+ * not find the difference again.
  */
 public final class PartitionCopy {
   private static final CopyStep IDLE = new CopyStep.Idle();

@@ -35,6 +35,10 @@ import org.slf4j.LoggerFactory;
  * committed first, then its dead letter, and only then is the record archived. Failures are retried
  * without a limit, so a dead letter may be written twice but is never lost. Confined to the
  * partition's event loop.
+ *
+ * <p>{@code max.message.bytes} does not apply, because the source has accepted the record. A record
+ * whose dead-letter headers already name the group twice is archived without another, because the
+ * check for cycles cannot see concurrent changes.
  */
 final class DeadLetterWriter {
   private static final Logger LOG = LoggerFactory.getLogger(DeadLetterWriter.class);

@@ -23,6 +23,9 @@ import java.util.Optional;
  *
  * <p>A fetch or a rescan passes four obstacles one at a time, so a lost object costs only its own
  * records. It then passes all remote records, so an outage causes few requests.
+ *
+ * <p>Only the scan of new records waits for a record that is set aside, because the scanned offsets
+ * are contiguous.
  */
 final class Obstacle {
   /** A reader may wait this long before it turns to later records. */

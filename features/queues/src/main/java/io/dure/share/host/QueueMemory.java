@@ -19,6 +19,17 @@ import java.util.concurrent.ConcurrentHashMap;
  * Thread-safe.
  *
  * <p>Shelved records do not count toward a fair part, because they cannot be given back.
+ *
+ * <p>A leader reserves memory before each step, and counts a pending record with its future key and
+ * lock, so a delivery needs no more. Memory is taken back only on demand. A write is never rejected
+ * for its size; a coordinator that lacks memory tells share-partitions with more than 8 KiB of
+ * pages to stop adding records.
+ *
+ * <p>A partition of a group takes about 700 bytes, and at least 4,200 more while it is loaded. A
+ * pending record takes 25 bytes, or 71 with key order, and 8 more if it can be locked. Shelved and
+ * dead records take 300 bytes per 8,192, plus up to a byte each if offsets or retry times are
+ * irregular. A new leader needs 25 bytes for each known record until it has examined it. A share
+ * session takes 400 bytes of {@code fetch_sessions}, plus 80 per partition.
  */
 final class QueueMemory {
   /** The size of a {@link SharePartitionHost} with one waiting fetch, whether loaded or not. */

@@ -18,6 +18,9 @@ import java.util.function.Consumer;
  * a time, and the decisions made meanwhile share the next round. A write is repeated until it is
  * committed or fenced, so locks survive a change of coordinator. Confined to the partition's event
  * loop.
+ *
+ * <p>A fetch usually carries the acknowledgements of the previous one, so its delivery needs no
+ * additional write.
  */
 final class StateWriter {
   /** The time after which a caller stops waiting for its confirmation. */

@@ -28,6 +28,12 @@ import java.util.function.Supplier;
  * time. The state changes only between these jobs, so a job reads it without a lock, and its plan
  * is never stale. Other reads are answered immediately. Protobuf descriptors have a second queue,
  * whose jobs do not read the state.
+ *
+ * <p>The clients take turns at these jobs.
+ *
+ * <p>Parsing borrows 40 bytes from the free long-lived state for each character of a schema, its
+ * references and the compared version. Each broker forwards 16 reads at a time to the leader; the
+ * others wait.
  */
 public final class Registry {
   /** The heap of a waiting request, without its schema. */

@@ -33,6 +33,10 @@ import java.util.function.Supplier;
  * brokers, and later rounds only those that still forward. The connections that begin during one
  * round share the next. The waiting batches are part of their requests' memory. Accessed only from
  * one event loop.
+ *
+ * <p>A producer can still overtake its batches if it reaches a broker that leads for a second time
+ * within the ten minutes of forwarding, before that broker has learned of its appointment, or if
+ * outdated metadata takes it away from that broker just afterward.
  */
 public final class ForwardBarrier {
   private static final long MAX_ROUND_MS = 5_000;

@@ -26,6 +26,12 @@ import java.util.function.Predicate;
  * <p>Each partition has one request in flight, so its batches keep their order however often the
  * leader changes. A request is repeated only if its receiver has stated that it appended nothing.
  * The waiting batches are part of their requests' memory, which limits them.
+ *
+ * <p>Forwarding lasts ten minutes, within which clients refresh their metadata. A batch with {@code
+ * acks=0} restarts the period, because it cannot be rejected. Idempotent producers still receive
+ * NOT_LEADER_OR_FOLLOWER with the new leader, and so does every producer at a broker that has not
+ * led the partition. A broker of release 0.4.0 accepts no forwarded batches, so the former leader
+ * rejects them during an upgrade.
  */
 public final class Forwarder {
   /**

@@ -9,6 +9,11 @@ import java.util.Optional;
 /**
  * Decides which follower may serve a consumer that is closer to it than to the leader (KIP-392).
  * Stateless; called only on the partition's event loop.
+ *
+ * <p>A follower serves consumers in its rack only while it is in sync and connected to the leader,
+ * and only records that it knows to be committed. Otherwise it redirects them to the leader, so
+ * that they do not stall. It never reports an offset that it lacks as out of range, because some
+ * clients treat that error as fatal.
  */
 final class FollowerFetchPolicy {
   private FollowerFetchPolicy() {}

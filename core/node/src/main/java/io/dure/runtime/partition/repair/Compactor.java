@@ -40,6 +40,8 @@ import java.util.function.Supplier;
  * reserve is left. Before a segment that would exceed the claim, a compaction waits until the
  * replaced files are freed, which takes ten seconds if they were recently read. It does not wait
  * for files that an upload needs.
+ *
+ * <p>A compaction claims one and a half times the largest of a segment, 32 MiB and 1/32 of its log.
  */
 public final class Compactor {
   /** The share of the heap for the compactions of all event loops. */

@@ -20,6 +20,9 @@ import java.util.concurrent.Executor;
  *
  * <p>The limit is at least 4 MiB for all loops together. A message leaves the window when it is
  * acknowledged, when the follower reports that it lacks it, or after 5 s.
+ *
+ * <p>With {@code durability=replicated}, a follower can acknowledge before it flushes, and the
+ * window then does not limit its disk's queue.
  */
 final class CatchUpWindow {
   static final long QUEUE_MS = 500;

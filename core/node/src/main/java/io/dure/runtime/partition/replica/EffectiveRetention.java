@@ -24,6 +24,9 @@ import java.util.Optional;
  *
  * <p>After a restore, time retention on the disks and in the store counts no record as older than
  * the restore. The size limit waits for at most a day.
+ *
+ * <p>The batch that completes a restore gives each topic a retention pause, because time retention
+ * would otherwise delete exactly the records for which many restores are made.
  */
 final class EffectiveRetention {
   /** After this time, the size limit also applies to a restored partition that has not grown. */

@@ -12,6 +12,8 @@ import java.util.function.BooleanSupplier;
  * <p>The pending appends of a fenced leader commit if it is reelected, and otherwise fail before
  * the log can be truncated. Coordinators hold no writes, because they reload their state in each
  * epoch.
+ *
+ * <p>A fenced leader holds writes for up to 500 ms, and serves committed records meanwhile.
  */
 public final class LeaderChangeQueue {
   /** How long writes are queued after a failure. A longer election lacks replicas. */

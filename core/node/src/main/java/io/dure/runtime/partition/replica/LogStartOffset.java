@@ -46,6 +46,10 @@ import java.util.function.Predicate;
  * <p>A replica that starts at the offset receives the producer state, which takes up to about 150
  * bytes per producer. The leader sends it as soon as it has loaded that state, because a later
  * deletion would require another load.
+ *
+ * <p>Without the producer state, a replica that starts at the offset would, as a leader, append the
+ * retry of a deleted batch again. It therefore persists that state first. A new leader applies the
+ * largest offset of the fence responses before it serves reads.
  */
 public final class LogStartOffset {
   /** The replica that owns this log start offset. */

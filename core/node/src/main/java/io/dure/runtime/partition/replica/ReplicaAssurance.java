@@ -12,6 +12,10 @@ import java.util.OptionalLong;
 /**
  * The {@link Assurance} that a replica includes in its fence responses. Accessed only from the
  * partition's event loop.
+ *
+ * <p>A replica stays unverified, even across a clean shutdown, until a leader has matched its log.
+ * It is no witness while it is out of sync, or within 5 s of regaining contact. It ceases to be one
+ * after a pause or 1.2 s without contact, because it may have been isolated.
  */
 public final class ReplicaAssurance {
   /**

@@ -6,6 +6,9 @@ import io.dure.replication.ReplicaEvent;
 /**
  * The periodic work of a replica: ticks, and the release of its resources while it is idle. Has no
  * state of its own. Accessed only from the partition's event loop.
+ *
+ * <p>An idle replica releases its queues after 2 s, most timer ticks after 5 s, its zeros after 30
+ * s, and its files after 3 to 6 minutes.
  */
 public record ReplicaUpkeep(ReplicaHost host) {
   /** Returns true if the replica must be ticked at the full rate. */
