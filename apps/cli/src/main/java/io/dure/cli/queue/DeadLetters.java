@@ -1,7 +1,9 @@
 package io.dure.cli.queue;
 
 import static io.dure.text.ProgramName.DURE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dure.admin.DeadLetter;
 import io.dure.admin.Position;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.Positions;
@@ -24,6 +26,7 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /** Reads the dead letters of one group, up to the end that their topic had when it was opened. */
@@ -87,7 +90,8 @@ final class DeadLetters implements AutoCloseable {
   }
 
   interface Action {
-    void accept(DeadLetter letter) throws ExecutionException, InterruptedException;
+    void accept(DeadLetter letter, ConsumerRecord<byte[], byte[]> record)
+        throws ExecutionException, InterruptedException;
   }
 
   /** Passes each dead letter to the action, in order within each partition. */
@@ -109,9 +113,9 @@ final class DeadLetters implements AutoCloseable {
       }
       for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
         var partition = new TopicPartition(topic, record.partition());
-        Optional<DeadLetter> letter = DeadLetter.of(record, group);
+        Optional<DeadLetter> letter = DeadLetter.of(group, name -> lastHeader(record, name));
         if (letter.isPresent() && record.offset() < remaining.getOrDefault(partition, 0L)) {
-          action.accept(letter.get());
+          action.accept(letter.get(), record);
         }
         progressNs = System.nanoTime();
       }
@@ -120,6 +124,12 @@ final class DeadLetters implements AutoCloseable {
             "Cannot read the dead letters in " + topic);
       }
     }
+  }
+
+  private static Optional<String> lastHeader(ConsumerRecord<byte[], byte[]> record, String name) {
+    return Optional.ofNullable(record.headers().lastHeader(name))
+        .map(Header::value)
+        .map(value -> new String(value, UTF_8));
   }
 
   @Override

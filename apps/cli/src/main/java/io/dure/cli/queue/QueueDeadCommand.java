@@ -3,12 +3,19 @@ package io.dure.cli.queue;
 import static io.dure.text.Json.object;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dure.admin.DeadLetter;
+import io.dure.admin.DeadLetter.Source;
+import io.dure.admin.DeadLetterList;
+import io.dure.admin.RecordStates;
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.DureAdmin;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.rpc.AdminRequest.DescribeDeadRecords;
+import io.dure.rpc.DeadRecords;
 import io.dure.rpc.DeadRecords.State;
 import io.dure.text.Json;
 import java.time.Instant;
@@ -19,8 +26,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.errors.ApiException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -88,36 +97,37 @@ final class QueueDeadCommand implements Callable<Integer>, RequiredAccess.Known 
       throw new CommandException("--last must be between 1 and " + MAX_LAST);
     }
     long sinceMs = DeadLetters.sinceMs(since);
-    var rows = new MostRecent<Row>(last);
+    DureAdmin dure = cluster.connection().dureAdmin();
+    var list = new DeadLetterList<Row>(new RecordStates(group, it -> states(dure, it)), last, all);
     try (Admin admin = cluster.connection().majorityAdmin()) {
       String name = DeadLetters.topicOf(cluster, admin, group);
       topic = Optional.of(name);
       try (var letters = new DeadLetters(cluster, admin, group, name, sinceMs)) {
-        // Dead letters remain readable while the source is unavailable, or hidden from the user.
-        var states = new RecordStates(cluster.connection().dureAdmin(), group, true);
-        letters.forEach(letter -> {
-          Row row = row(letter);
-          long timeMs = letter.record().timestamp();
-          states.find(
-              letter.source(),
-              (source, state) -> {
-                if (all || (state != State.PENDING && state != State.COMPLETED)) {
-                  rows.add(timeMs, source, row.with(source, state));
-                }
-              });
-        });
-        states.flush();
+        letters.forEach(
+            (letter, record) -> list.add(letter.source(), record.timestamp(), row(letter, record)));
       }
-      show(rows, name);
+      List<Row> rows =
+          list.finish().stream().map(it -> it.shown().with(it.source(), it.state())).toList();
+      show(rows, list.omitted(), name);
     }
     return 0;
   }
 
-  private void show(MostRecent<Row> rows, String name) {
+  /** Dead letters remain readable while the source is unavailable, or hidden from the user. */
+  private static DeadRecords states(DureAdmin dure, DescribeDeadRecords request)
+      throws ExecutionException, InterruptedException {
+    try {
+      return dure.call(request);
+    } catch (ApiException _) {
+      return DeadRecords.all(request.offsets(), State.UNKNOWN);
+    }
+  }
+
+  private void show(List<Row> rows, long omitted, String name) {
     TerminalOutput output = TerminalOutput.standard();
     if (cluster.json()) {
-      output.line(Json.write(rows.values().stream().map(Row::json).toList()));
-    } else if (rows.values().isEmpty()) {
+      output.line(Json.write(rows.stream().map(Row::json).toList()));
+    } else if (rows.isEmpty()) {
       output.line("no dead letters of " + group + " in " + name);
     } else {
       output.table(
@@ -131,18 +141,16 @@ final class QueueDeadCommand implements Callable<Integer>, RequiredAccess.Known 
               "KEY",
               "VALUE",
               "REASON"),
-          rows.values().stream().map(Row::cells).toList());
+          rows.stream().map(Row::cells).toList());
     }
-    if (rows.omitted() > 0) {
+    if (omitted > 0) {
       TerminalOutput.standardError()
           .line(
-              "listed the last %d of %d dead letters; see --last"
-                  .formatted(last, last + rows.omitted()));
+              "listed the last %d of %d dead letters; see --last".formatted(last, last + omitted));
     }
   }
 
-  private static Row row(DeadLetter letter) {
-    ConsumerRecord<byte[], byte[]> record = letter.record();
+  private static Row row(DeadLetter letter, ConsumerRecord<byte[], byte[]> record) {
     Optional<String> key = Optional.ofNullable(record.key()).map(QueueDeadCommand::excerpt);
     Optional<String> value = Optional.ofNullable(record.value()).map(QueueDeadCommand::excerpt);
     Optional<String> reason = letter.reason().map(it -> excerpt(it.getBytes(UTF_8)));

@@ -3,8 +3,11 @@ package io.dure.cli.queue;
 import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
+import io.dure.admin.DeadLetter.Source;
+import io.dure.admin.MostRecent;
 import io.dure.admin.Position;
 import io.dure.admin.QueueTotals;
+import io.dure.admin.RecordStates;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.Positions;
 import io.dure.cli.client.RequiredAccess;
@@ -122,7 +125,7 @@ final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Kno
     boolean runs = !dryRun && (yes || offset.isPresent());
     try (Admin admin = cluster.connection().majorityAdmin()) {
       Map<TopicPartition, OffsetAndMetadata> progress = new HashMap<>();
-      var states = new RecordStates(cluster.connection().dureAdmin(), group, false);
+      var states = new RecordStates(group, cluster.connection().dureAdmin()::call);
       ShareGroups.describe(admin, group);
       if (offset.isPresent()) {
         selectOne(admin, states);
@@ -214,7 +217,7 @@ final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Kno
     for (QueueReport.Partition each : report.partitions()) {
       var at = new TopicPartition(each.topic(), each.index());
       if (QueueTotals.of(each).dead() > 0) {
-        for (long dead : states.listDead(at)) {
+        for (long dead : states.listDead(at, Redrive.MAX_RECORDS)) {
           var source = new Source(at, Optional.empty(), dead);
           if (runs) {
             redrive.add(source, State.DEAD);
@@ -237,10 +240,10 @@ final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Kno
         admin.listConsumerGroupOffsets(progressGroup()).partitionsToOffsetAndMetadata().get();
     var recent = new MostRecent<Map.Entry<Source, State>>(last.orElse(0));
     try (var letters = new DeadLetters(cluster, admin, group, name, sinceMs)) {
-      letters.forEach(letter -> {
-        OffsetAndMetadata end = done.get(new TopicPartition(name, letter.record().partition()));
-        boolean isCovered = !again && end != null && letter.record().offset() < end.offset();
-        long timeMs = letter.record().timestamp();
+      letters.forEach((letter, record) -> {
+        OffsetAndMetadata end = done.get(new TopicPartition(name, record.partition()));
+        boolean isCovered = !again && end != null && record.offset() < end.offset();
+        long timeMs = record.timestamp();
         states.find(
             letter.source(),
             (source, state) -> {

@@ -1,5 +1,6 @@
 package io.dure.cli.queue;
 
+import io.dure.admin.DeadLetter.Source;
 import io.dure.admin.Position;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.TerminalOutput;
@@ -64,7 +65,7 @@ final class Redrive {
           Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition));
   private int size;
 
-  static <T> List<List<T>> batches(List<T> all) {
+  private static <T> List<List<T>> batches(List<T> all) {
     return all.stream().gather(Gatherers.windowFixed(ShareRequest.Redrive.MAX_OFFSETS)).toList();
   }
 

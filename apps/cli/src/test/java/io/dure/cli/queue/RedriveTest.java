@@ -1,9 +1,9 @@
 package io.dure.cli.queue;
 
 import static io.dure.base.JsonAssertions.assertJson;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.admin.DeadLetter.Source;
 import io.dure.admin.Position;
 import io.dure.rpc.AdminRequest.RedriveRecords.Response;
 import io.dure.rpc.DeadRecords.State;
@@ -11,9 +11,7 @@ import io.dure.text.Json;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.junit.jupiter.api.Test;
@@ -85,36 +83,7 @@ class RedriveTest {
     assertThat(ids).containsExactly(Optional.of("copy"));
   }
 
-  @Test
-  void onlyWellFormedDeadLettersOfTheGroupAreSelected() {
-    assertThat(DeadLetter.of(letter("billing", "7"), "billing"))
-        .map(it -> it.source().partition() + "@" + it.source().offset())
-        .contains("orders-0@7");
-    assertThat(DeadLetter.of(letter("other", "7"), "billing")).isEmpty();
-    assertThat(DeadLetter.of(letter("billing", "-7"), "billing")).isEmpty();
-  }
-
-  @Test
-  void mostRecentKeepsTheLatestTimesAcrossPartitions() {
-    var recent = new MostRecent<String>(2);
-    recent.add(2, source(ORDERS, 4), "b");
-    recent.add(3, source(ORDERS, 3), "c");
-    recent.add(3, source(ORDERS, 4), "earlier d");
-    recent.add(3, source(ORDERS, 4), "d");
-    recent.add(1, source(ORDERS, 1), "a");
-
-    assertThat(recent.values()).containsExactly("c", "d");
-  }
-
   private static Source source(TopicPartition partition, long offset) {
     return new Source(partition, Optional.empty(), offset);
-  }
-
-  private static ConsumerRecord<byte[], byte[]> letter(String group, String offset) {
-    var record = new ConsumerRecord<>("dlq.billing", 0, 0, new byte[0], new byte[0]);
-    Map.of("group", group, "topic", "orders", "partition", "0", "offset", offset)
-        .forEach(
-            (name, text) -> record.headers().add("__dlq.errors." + name, text.getBytes(UTF_8)));
-    return record;
   }
 }

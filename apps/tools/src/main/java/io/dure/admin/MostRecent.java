@@ -1,5 +1,6 @@
-package io.dure.cli.queue;
+package io.dure.admin;
 
+import io.dure.admin.DeadLetter.Source;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /** Keeps a value for the last dead letter of each of the records that died last, up to a limit. */
-final class MostRecent<T> {
+public final class MostRecent<T> {
   private record Entry<T>(long timeMs, long sequence, Source source, T value) {}
 
   private final NavigableSet<Entry<T>> entries =
@@ -19,11 +20,11 @@ final class MostRecent<T> {
   private long sequence;
   private long omitted;
 
-  MostRecent(int limit) {
+  public MostRecent(int limit) {
     this.limit = limit;
   }
 
-  void add(long timeMs, Source source, T value) {
+  public void add(long timeMs, Source source, T value) {
     var entry = new Entry<>(timeMs, sequence++, source, value);
     Entry<T> earlier = bySource.put(source, entry);
     if (earlier != null) {
@@ -42,7 +43,7 @@ final class MostRecent<T> {
   }
 
   /** Returns the kept values, oldest first. */
-  List<T> values() {
+  public List<T> values() {
     return entries.stream().map(Entry::value).toList();
   }
 }
