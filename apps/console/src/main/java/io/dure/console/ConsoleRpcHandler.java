@@ -1,6 +1,7 @@
 package io.dure.console;
 
 import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
 import io.dure.console.api.ClientApi;
 import io.dure.console.node.History;
 import io.dure.console.node.LocalNode;
@@ -69,11 +70,14 @@ final class ConsoleRpcHandler {
           case Messages it -> id(it.partition()).flatMap(id -> search.messages(id, it));
           case Search it ->
               topic(it.page().topic())
+                  .filter(topic -> it.topicId().orElse(topic.id()).equals(topic.id()))
                   .flatMap(topic ->
                       search.page(topic.id(), it.page(), it.conditions(), decoders.of(it.user())));
-          case Content it -> id(it.partition()).flatMap(id -> search.content(id, it.offset()));
+          case Content it ->
+              id(it.partition(), it.topicId()).flatMap(id -> search.content(id, it.offset()));
           case OneRecord it ->
-              id(it.partition()).flatMap(id -> search.one(id, it, decoders.of(it.user())));
+              id(it.partition(), it.topicId())
+                  .flatMap(id -> search.one(id, it, decoders.of(it.user())));
           case Backlogs it -> Optional.of(backlogs(it.offsets()));
           case Sizes it -> Optional.of(sizes(it.partitions()));
           case Denials _ -> Optional.of(new Denials.Response(nodeView.denials()));
@@ -88,6 +92,10 @@ final class ConsoleRpcHandler {
 
   private Optional<PartitionId> id(TopicPartition named) {
     return topic(named.topic()).map(topic -> new PartitionId(topic.id(), named.partition()));
+  }
+
+  private Optional<PartitionId> id(TopicPartition named, Optional<TopicId> expected) {
+    return id(named).filter(id -> expected.orElse(id.topic()).equals(id.topic()));
   }
 
   private Rendered replicas(TopicImage topic, Replicas request) {

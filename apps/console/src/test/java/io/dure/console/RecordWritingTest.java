@@ -130,6 +130,20 @@ class RecordWritingTest {
     assertThat(written).isEmpty();
   }
 
+  @Test
+  void repeatedWriteWithoutKeyReachesThePartitionThatCanDetectIt() throws Exception {
+    Endpoint at = open(Write.LOCAL);
+    allow(AclOperation.WRITE, "orders");
+    String write = "topic=orders&value=v&producer=6";
+
+    for (int i = 0; i < 20; i++) {
+      assertThat(post(at, "/api/messages", write + "&sequence=3").body())
+          .contains("\"partition\":1");
+    }
+    assertThat(post(at, "/api/messages", write).body()).contains("sequence is required");
+    assertThat(post(at, "/api/messages", write + "&sequence=32767").statusCode()).isEqualTo(400);
+  }
+
   /** Creates the compacted topic "state". Each partition has one record. */
   private Endpoint openWithState(AclOperation... operations) throws IOException {
     node.topic("state", 4, 1);

@@ -120,6 +120,7 @@ class ConsoleRoutesTest {
         sample(GROUP_PAGE),
         sample("GET group/reset" + RESET),
         sample("GET group/dead" + OF_PARTITION + "&offset=0&group=" + QUEUE),
+        sample("GET group/letters" + OF_TOPIC + "&group=" + QUEUE, ApiKeys.FETCH),
         sample("GET security"),
         ofCluster("GET moves").offeredBy("GET pulse", "cluster"),
         ofCluster("GET numbers"),
@@ -178,6 +179,7 @@ class ConsoleRoutesTest {
         sample("POST deleted/purge?id=" + ID + "&confirm=" + DELETED)
             .and(onTopic(DELETE, DELETED))
             .offeredBy("GET deleted", "purge"),
+        sample("POST messages/producer" + OF_TOPIC, ApiKeys.PRODUCE),
         sample("POST messages" + OF_PARTITION + "&value=1", ApiKeys.PRODUCE)
             .offeredBy(RIGHTS, "write"),
         sample(

@@ -1,5 +1,6 @@
 package io.dure.rpc;
 
+import io.dure.base.TopicId;
 import io.dure.codec.Id;
 import io.dure.codec.Tag;
 import io.dure.rpc.PartitionPage.Range;
@@ -11,6 +12,9 @@ import java.util.Optional;
  * The requests that consoles exchange so that each console can show the whole cluster. A node
  * reports only its own state, and all requests are read-only. Their IDs start at 200, and 204 is
  * reserved.
+ *
+ * <p>A node does not respond to a request with a {@code topicId} if the topic has another ID in its
+ * metadata, which may be older or newer than that of the requesting node.
  */
 public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
   /** JSON that the requesting console passes to the browser without parsing it. */
@@ -97,7 +101,8 @@ public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
       long offset,
       int skip,
       @Tag(0) Optional<Types> types,
-      @Tag(1) Optional<User> user)
+      @Tag(1) Optional<User> user,
+      @Tag(2) Optional<TopicId> topicId)
       implements ConsoleRequest<OneRecord.Response> {
     /** Empty if the partition has no record at the offset. */
     public record Response(Optional<Rendered> record) {}
@@ -148,7 +153,11 @@ public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
 
   /** Requests the records of a page that meet the conditions. */
   @Id(220)
-  record Search(Records page, Conditions conditions, @Tag(0) Optional<User> user)
+  record Search(
+      Records page,
+      Conditions conditions,
+      @Tag(0) Optional<User> user,
+      @Tag(1) Optional<TopicId> topicId)
       implements ConsoleRequest<Search.Response> {
     /**
      * @param parts omits the partitions that the node cannot currently read
@@ -177,7 +186,7 @@ public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
 
   /** Requests the exact content of one record from its leader. */
   @Id(221)
-  record Content(TopicPartition partition, long offset)
+  record Content(TopicPartition partition, long offset, @Tag(0) Optional<TopicId> topicId)
       implements ConsoleRequest<Content.Response> {
     /** The size of the largest record that is returned. */
     public static final int MAX_BYTES = 8 << 20;

@@ -11,6 +11,7 @@ import io.dure.console.node.GroupLag;
 import io.dure.console.node.GroupReader.Group;
 import io.dure.http.Query;
 import io.dure.http.Response;
+import io.dure.metadata.ClusterImage;
 import io.dure.model.LagPoint;
 import io.dure.rpc.AdminRequest.DescribeDeadRecords;
 import io.dure.rpc.AdminRequest.ListQueuedRecords;
@@ -19,6 +20,7 @@ import io.dure.rpc.AdminRequest.RemedyRecord;
 import io.dure.rpc.DeadRecords;
 import io.dure.rpc.QueueReport;
 import io.dure.rpc.QueueReport.Partition;
+import io.dure.rpc.QueuedRecord;
 import io.dure.rpc.QueuedRecord.Remedy;
 import io.dure.rpc.ShareStatus;
 import io.dure.security.AclOperation;
@@ -32,6 +34,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** Serves a share group with its partitions, members and settings, and redrives its records. */
@@ -193,13 +196,23 @@ record QueueApi(
         .toList();
   }
 
-  /** Lists the oldest records that the group has not completed. */
-  Response pending(Query query) {
+  /**
+   * Lists the oldest records that the group has not completed, and the IDs of their topics.
+   *
+   * @param before the metadata before the request, so that no ID is newer than its records
+   */
+  Response pending(Query query, ClusterImage before) {
     String group = new VisibleGroups(lag.monitor(), permissions).requested(query).id();
     var request =
         new ListQueuedRecords(
             group, Optional.empty(), Optional.empty(), query.flag("blocking"), LISTED_RECORDS);
-    return Response.of(lag.reader().queuedRecords(request));
+    ListQueuedRecords.Response listed = lag.reader().queuedRecords(request);
+    Map<String, UUID> ids = new LinkedHashMap<>();
+    for (QueuedRecord each : listed.records()) {
+      before.topic(each.topic()).ifPresent(topic -> ids.put(topic.name(), topic.id().value()));
+    }
+    record Pending(@Inline ListQueuedRecords.Response listed, Map<String, UUID> topicIds) {}
+    return Response.of(new Pending(listed, ids));
   }
 
   /** Retries, skips or rejects a pending record. */
@@ -258,7 +271,7 @@ record QueueApi(
             List.of(query.requiredNumber("offset", Long.MAX_VALUE)),
             query.given("topicId"),
             Optional.empty());
-    DeadRecords found = lag.reader().deadRecords(request);
+    DeadRecords found = lag.reader().deadRecords(request, ClusterClient.RESPONSE_TIMEOUT_MS);
     record Result(String state, String topic) {}
     return Response.of(
         new Result(

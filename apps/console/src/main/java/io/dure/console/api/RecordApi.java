@@ -85,6 +85,7 @@ record RecordApi(NodeView nodeView) {
     LeaderPages pages =
         LeaderPages.fetch(
             nodeView,
+            topic.id(),
             request,
             RecordParameters.conditions(query, request),
             presence,
@@ -110,6 +111,7 @@ record RecordApi(NodeView nodeView) {
     var json =
         new JsonWriter()
             .begin()
+            .put("id", topic.id().value())
             .put("partitions", topic.partitions().size())
             .put("asked", request.parts().size())
             .put("stored", parts.stream().mapToLong(p -> p.ends().end() - p.ends().start()).sum())
@@ -187,7 +189,7 @@ record RecordApi(NodeView nodeView) {
   }
 
   private Response one(TopicImage topic, Query query) {
-    OneRecord request = RecordParameters.oneRecord(query, partition(topic, query));
+    OneRecord request = RecordParameters.oneRecord(query, topic.id(), partition(topic, query));
     return requestLeader(request.partition(), request, "did not respond; try again in a moment")
         .record()
         .map(record -> Response.json(record.json()))
@@ -200,10 +202,11 @@ record RecordApi(NodeView nodeView) {
   }
 
   /** Returns the exact content of one record. The caller checks permissions and quotas. */
-  RecordContent content(String topic, int index, long offset) {
-    var partition = new TopicPartition(topic, index);
+  RecordContent content(TopicImage topic, int index, long offset) {
+    var partition = new TopicPartition(topic.name(), index);
+    var request = new Content(partition, offset, Optional.of(topic.id()));
     String failure = "did not respond; try again in a moment";
-    return switch (requestLeader(partition, new Content(partition, offset), failure).result()) {
+    return switch (requestLeader(partition, request, failure).result()) {
       case Content.Stored stored -> stored.record();
       case Content.Missing _ -> throw new ClusterClient.Rejected(noRecord(partition, offset));
       case Content.TooLarge _ ->

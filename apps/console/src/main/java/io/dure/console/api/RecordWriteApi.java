@@ -52,7 +52,16 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
    * base64=true}.
    */
   Response write(Query query, ClusterClient client) {
-    query.requireOnly("topic", "partition", "key", "value", "header.", "base64", "keySearch");
+    query.requireOnly(
+        "topic",
+        "partition",
+        "key",
+        "value",
+        "header.",
+        "base64",
+        "keySearch",
+        "producer",
+        "sequence");
     TopicImage topic = TopicApi.topic(nodeView, query);
     boolean base64 = query.flag("base64");
     var record =
@@ -61,7 +70,12 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
             bytes(query.given("value"), base64),
             headers(query, base64));
     return placeAndAppend(
-        client, topic, choice(topic, query).orElseGet(ByKey::new), search(query), record);
+        client,
+        topic,
+        choice(topic, query).orElseGet(ByKey::new),
+        search(query),
+        record,
+        WriteId.of(query));
   }
 
   private static List<Header> headers(Query query, boolean base64) {
@@ -95,7 +109,9 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
         "partition",
         "key",
         "value",
-        "keySearch");
+        "keySearch",
+        "producer",
+        "sequence");
     TopicImage target = TopicApi.topic(nodeView, query);
     Optional<Choice> chosen = choice(target, query);
     Search search = search(query);
@@ -104,7 +120,7 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
     records.requireRead(name);
     int index = (int) query.requiredNumber("sourcePartition", lastPartition(source));
     long offset = query.requiredNumber("sourceOffset", Long.MAX_VALUE - 1);
-    RecordContent record = new RecordApi(nodeView).content(name, index, offset);
+    RecordContent record = new RecordApi(nodeView).content(source, index, offset);
     records.count(BATCH_OVERHEAD_BYTES + record.sizeBytes());
     Optional<ByteBuffer> originalKey = record.key();
     try {
@@ -114,16 +130,21 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
     }
     boolean staysInPlace = source.id().equals(target.id()) && record.key().equals(originalKey);
     Choice choice = chosen.orElseGet(() -> staysInPlace ? new Original(index) : new ByKey());
-    return placeAndAppend(client, target, choice, search, record);
+    return placeAndAppend(client, target, choice, search, record, WriteId.of(query));
   }
 
   private Response placeAndAppend(
-      ClusterClient client, TopicImage topic, Choice choice, Search search, RecordContent record) {
-    KeyPlacement placement = place(topic, choice, search, record);
+      ClusterClient client,
+      TopicImage topic,
+      Choice choice,
+      Search search,
+      RecordContent record,
+      Optional<WriteId> id) {
+    KeyPlacement placement = place(topic, choice, search, record, id);
     var written = new ArrayList<Written>();
     for (int partition : placement.partitions()) {
       try {
-        written.add(append(client, topic, partition, record));
+        written.add(append(client, topic, partition, record, id));
       } catch (ClusterClient.Rejected e) {
         if (written.isEmpty()) {
           throw e;
@@ -148,8 +169,9 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
             .toString());
   }
 
-  /** Follows {@link KeyPlacement}. A record without a key is written to a random partition. */
-  private KeyPlacement place(TopicImage topic, Choice choice, Search search, RecordContent record) {
+  /** Follows {@link KeyPlacement}. A record without a key is written to any partition. */
+  private KeyPlacement place(
+      TopicImage topic, Choice choice, Search search, RecordContent record, Optional<WriteId> id) {
     int count = topic.partitions().size();
     boolean isTombstone = record.value().isEmpty();
     if (choice instanceof All && (!isTombstone || record.key().isEmpty())) {
@@ -161,7 +183,9 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
           switch (choice) {
             case Only only -> only.partition();
             case Original original -> original.partition();
-            case ByKey _, All _ -> ThreadLocalRandom.current().nextInt(count);
+            case ByKey _, All _ ->
+                id.map(it -> it.partition(count))
+                    .orElseGet(() -> ThreadLocalRandom.current().nextInt(count));
           };
       return new KeyPlacement(List.of(partition), List.of());
     }
@@ -190,7 +214,11 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
 
   /** Appends a record and waits until it is committed. */
   private Written append(
-      ClusterClient client, TopicImage topic, int partition, RecordContent record) {
+      ClusterClient client,
+      TopicImage topic,
+      int partition,
+      RecordContent record,
+      Optional<WriteId> id) {
     String name = topic.name() + "-" + partition;
     NodeId leader =
         PeerConsoles.leader(nodeView, topic.name(), partition)
@@ -200,11 +228,10 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
             .map(it -> new LogRecord.Header(it.key(), array(it.value())))
             .toList();
     var data = new PartitionProduceData().setIndex(partition);
-    WireRecords.put(
-        data,
+    var batch =
         new BatchBuilder()
-            .add(array(record.key()), array(record.value()), headers, nodeView.wallMs())
-            .build());
+            .add(array(record.key()), array(record.value()), headers, nodeView.wallMs());
+    WireRecords.put(data, id.map(it -> it.build(batch)).orElseGet(batch::build));
     var request =
         new ProduceRequestData().setAcks((short) -1).setTimeoutMs(ClusterClient.CHANGE_TIMEOUT_MS);
     request

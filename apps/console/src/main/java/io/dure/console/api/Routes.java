@@ -25,6 +25,7 @@ import io.dure.http.Page;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -117,6 +118,12 @@ final class Routes {
     get("messages", recordAccess.reading(records::messages));
     get("records", recordAccess.reading(records::page));
     get("record", recordAccess.reading(records::one));
+    post(
+        "messages/producer",
+        ofTopic((query, client) -> {
+          permissions.require(AclOperation.WRITE, ResourceType.TOPIC, query.required("topic"));
+          return WriteId.newProducer(node.self(), client);
+        }));
     post("messages", ofTopic(writes::write));
     post("record/resend", ofTopic(writes::resend));
 
@@ -130,7 +137,10 @@ final class Routes {
           Group group = visibleGroups.requested(query);
           return group.isShare() ? queues.one(group, query) : groups.one(group, query);
         });
-    get("group/pending", queues::pending);
+    get("group/pending", query -> queues.pending(query, node.image()));
+    get(
+        "group/letters",
+        recordAccess.reading(new DeadLetterApi(node, visibleGroups, lag.reader())::list));
     post("group/remedy", ofTopic(queues::remedy));
     get("group/reset", groupActions::preview);
     post("group/reset", groupActions::reset);

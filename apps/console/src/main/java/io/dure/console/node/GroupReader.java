@@ -274,8 +274,8 @@ public final class GroupReader {
     return client.send(new DescribeQueue(group), RESPONSE_TIMEOUT_MS);
   }
 
-  public DeadRecords deadRecords(DescribeDeadRecords request) {
-    return client.send(request, RESPONSE_TIMEOUT_MS);
+  public DeadRecords deadRecords(DescribeDeadRecords request, long timeoutMs) {
+    return client.send(request, timeoutMs);
   }
 
   public ListQueuedRecords.Response queuedRecords(ListQueuedRecords request) {

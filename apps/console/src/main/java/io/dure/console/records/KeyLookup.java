@@ -36,7 +36,7 @@ public final class KeyLookup {
   private static final int RECORDS_PER_PAGE = 20;
 
   private final NodeView nodeView;
-  private final String topic;
+  private final TopicImage topic;
   private final Conditions conditions;
   private final Deque<Part> remaining = new ArrayDeque<>();
   private final List<Newest> found = new ArrayList<>();
@@ -44,7 +44,7 @@ public final class KeyLookup {
 
   private KeyLookup(NodeView nodeView, TopicImage topic, byte[] key) {
     this.nodeView = nodeView;
-    this.topic = topic.name();
+    this.topic = topic;
     // These types compare the stored bytes, and need no schema registry.
     var types =
         new Types(Optional.of(DataType.HEX.toString()), Optional.of(DataType.STRING.toString()));
@@ -78,9 +78,10 @@ public final class KeyLookup {
     while (!remaining.isEmpty() && parts.size() < MAX_PARTS) {
       parts.add(remaining.remove());
     }
-    var request = new Records(topic, new From.Latest(), RECORDS_PER_PAGE, "", parts);
+    var request = new Records(topic.name(), new From.Latest(), RECORDS_PER_PAGE, "", parts);
     List<PartitionPage> pages =
-        LeaderPages.fetch(nodeView, request, conditions, new FieldPresence(), Optional.empty())
+        LeaderPages.fetch(
+                nodeView, topic.id(), request, conditions, new FieldPresence(), Optional.empty())
             .parts();
     hasGaps |= pages.size() < parts.size();
     for (PartitionPage page : pages) {

@@ -1,6 +1,7 @@
 package io.dure.console.records;
 
 import io.dure.base.NodeId;
+import io.dure.base.TopicId;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
 import io.dure.rpc.ConsoleRequest.Records;
@@ -26,6 +27,7 @@ public record LeaderPages(List<PartitionPage> parts, Optional<String> decodeErro
   /** Sends each leader its share of the request, and notes the fields that it found. Blocks. */
   public static LeaderPages fetch(
       NodeView nodeView,
+      TopicId topic,
       Records request,
       Conditions conditions,
       FieldPresence presence,
@@ -39,7 +41,7 @@ public record LeaderPages(List<PartitionPage> parts, Optional<String> decodeErro
     shares.forEach((leader, parts) -> {
       var share =
           new Records(request.topic(), request.from(), request.limit(), request.find(), parts);
-      searches.put(leader, new Search(share, conditions, user));
+      searches.put(leader, new Search(share, conditions, user, Optional.of(topic)));
     });
     List<PartitionPage> parts = new ArrayList<>();
     Optional<String> decodeError = Optional.empty();

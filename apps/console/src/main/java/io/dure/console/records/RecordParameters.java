@@ -1,5 +1,6 @@
 package io.dure.console.records;
 
+import io.dure.base.TopicId;
 import io.dure.http.Query;
 import io.dure.rpc.ConsoleRequest.From;
 import io.dure.rpc.ConsoleRequest.Messages;
@@ -138,13 +139,14 @@ public final class RecordParameters {
     return new Messages(partition, from(query), (int) query.number("limit", 50, 1, MAX_MESSAGES));
   }
 
-  public static OneRecord oneRecord(Query query, TopicPartition partition) {
+  public static OneRecord oneRecord(Query query, TopicId topic, TopicPartition partition) {
     return new OneRecord(
         partition,
         query.number("offset", 0, 0, Long.MAX_VALUE - 1),
         (int) query.number("skip", 0, 0, Integer.MAX_VALUE),
         types(query),
-        UserDecoders.identity(query.user()));
+        UserDecoders.identity(query.user()),
+        Optional.of(topic));
   }
 
   private static From from(Query query) {

@@ -7,6 +7,9 @@ import io.dure.console.metrics.MetricsPage;
 import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
 import io.dure.console.node.GroupReader.Group;
+import io.dure.console.records.LocalRecordReader.Entry;
+import io.dure.console.records.LocalRecordReader.Header;
+import io.dure.console.records.LocalRecordReader.Visible;
 import io.dure.http.Query;
 import io.dure.http.login.FakeAccounts;
 import io.dure.rpc.QueueReport;
@@ -18,7 +21,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -130,6 +135,56 @@ class QueueApiTest {
     assertThat(ann.get().get("group", GROUP)).contains("\"redrive\":[\"orders\"]");
     assertThat(ann.get().post("group/redrive", REDRIVE)).startsWith("200");
     assertThat(node.operations).containsExactly("redrive workers orders-1 7");
+  }
+
+  /** Stores a dead letter for each offset of orders-0, after headers of the record's own. */
+  private void storeDeadLetters(long... offsets) {
+    node.topic("dlq", 1, 1);
+    var letters = new TreeMap<Long, Entry>();
+    for (long offset : offsets) {
+      List<Header> headers =
+          Stream.of(
+                  "offset=99",
+                  "a=1",
+                  "b=2",
+                  "c=3",
+                  "d=4",
+                  "group=workers",
+                  "topic=orders",
+                  "partition=0",
+                  "offset=" + offset,
+                  "message=failure " + letters.size())
+              .map(it -> it.split("=", 2))
+              .map(it ->
+                  new Header(
+                      "__dlq.errors." + it[0], Optional.of(StandardCharsets.UTF_8.encode(it[1]))))
+              .toList();
+      long at = letters.size();
+      letters.put(at, new Entry(at, 5, Optional.empty(), Optional.empty(), headers, Visible.YES));
+    }
+    node.stored.put(FakeNode.partition("dlq", 0), letters);
+  }
+
+  @Test
+  void recordThatFailedTwiceIsListedWithItsLastDeadLetter() {
+    storeDeadLetters(3, 4, 3);
+
+    assertThat(api.get("group/letters", GROUP + "&topic=dlq"))
+        .containsSubsequence(
+            "\"offset\":3,\"state\":\"dead\",\"reason\":\"failure 2\"",
+            "\"offset\":4,\"state\":\"dead\",\"reason\":\"failure 1\"")
+        .doesNotContain("failure 0");
+  }
+
+  @Test
+  void deadLetterOfAHiddenTopicHasNoState() {
+    storeDeadLetters(3);
+    var accounts = new FakeAccounts();
+    accounts.allow("ann", AclOperation.DESCRIBE, ResourceType.GROUP, "workers");
+    accounts.allow("ann", AclOperation.READ, ResourceType.TOPIC, "dlq");
+    var ann = new ApiClient(node, ApiClient.permissionsOf("ann", accounts), true);
+
+    assertThat(ann.get("group/letters", GROUP + "&topic=dlq")).contains("\"state\":\"unknown\"");
   }
 
   @Test

@@ -4,14 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
 import io.dure.console.FakeNode;
 import io.dure.console.records.LocalRecordReader.Entry;
 import io.dure.console.records.LocalRecordReader.Header;
 import io.dure.console.records.LocalRecordReader.Visible;
 import io.dure.http.Query;
 import io.dure.http.Response;
+import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord.PartitionCreated;
 import io.dure.metadata.MetadataRecord.TopicCreated;
+import io.dure.metadata.MetadataRecord.TopicDeleted;
+import io.dure.metadata.TopicImage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -270,6 +274,35 @@ class RecordApiTest {
     assertThat(records(page)).containsExactly("0-0");
     node.responsiveNodes = Set.of(new NodeId(2), new NodeId(3));
     assertThat(records(page(Map.of("at", field(page, "rest"))))).containsExactly("1-0");
+  }
+
+  @Test
+  void leaderWithAnotherTopicOfTheSameNameReturnsNoRecords() {
+    store(0, 0, 1_000, "a");
+    TopicImage known = node.image().topic("orders").orElseThrow();
+    var partition = new PartitionId(FakeNode.topicId("recreated"), 0);
+    node.stored.put(partition, new TreeMap<>(Map.of(0L, entry(0, 2_000, "b", List.of()))));
+    ClusterImage before = node.image();
+    ClusterImage after =
+        node.apply(
+            new TopicDeleted(known.id()),
+            new TopicCreated(partition.topic(), "orders", false),
+            new PartitionCreated(partition, List.of(node.self())));
+    // The console has the old metadata, and the leader that receives its request has the new.
+    node.isLost =
+        _ -> {
+          node.image = after;
+          return false;
+        };
+
+    node.image = before;
+    assertThat(page(Map.of("partition", "0")))
+        .contains("\"id\":\"" + known.id().value(), "\"records\":[]");
+    node.image = before;
+    assertThat(catchThrowable(() -> api.content(known, 0, 0))).hasMessageContaining("try again");
+    node.image = before;
+    var one = new Query("GET", "/api/record", Map.of("topic", "orders"));
+    assertThat(catchThrowable(() -> api.one(one))).hasMessageContaining("try again");
   }
 
   @Test

@@ -136,7 +136,13 @@ class RecordDecodingTest {
     PartitionPage stalled = page(new From.Earliest(), Part.all(0), EVEN).parts().getFirst();
     assertThat(stalled.remaining()).isEqualTo(3);
     var one =
-        new OneRecord(new TopicPartition("orders", 0), 0, 0, Optional.empty(), Optional.empty());
+        new OneRecord(
+            new TopicPartition("orders", 0),
+            0,
+            0,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     assertThat(
             search
                 .one(FakeNode.partition("orders", 0), one, decoder)
