@@ -7,7 +7,12 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes {@code __consumer_offsets} with the brokers' own codec. Thread-safe. */
+/**
+ * Decodes {@code __consumer_offsets} with the brokers' own codec. Thread-safe.
+ *
+ * <p>The types other than {@code offset} show the internal state of a coordinator, and may change
+ * between releases.
+ */
 record GroupRecordFormat(GroupRecordText text) implements RecordFormat {
   static final String TOPIC = "__consumer_offsets";
 

@@ -14,6 +14,9 @@ import java.util.regex.Pattern;
 /**
  * A condition such as {@code items[0].price>=5} on a JSON value. Without an index, any element of
  * an array may match. A document that lacks the field never matches. Immutable.
+ *
+ * <p>Numbers are compared by value, and booleans in any case. A quoted value is text, and a regular
+ * expression may match any part.
  */
 final class JsonField {
   private static final int MAX_NUMBER_CHARS = 100;

@@ -16,6 +16,9 @@ import java.util.stream.Stream;
  * <p>A record replaces only the earlier records of its own partition. Clients have different
  * partitioners, and the number of partitions can change, so no hash reveals where a key is. The
  * topic is therefore searched, and a hash places only new keys.
+ *
+ * <p>A partition that the user has requested takes precedence. A corrected record stays in its
+ * partition, but a tombstone also goes to the other partitions in which its key has a value.
  */
 public record KeyPlacement(List<Integer> partitions, List<Warning> warnings) {
   /** When the topic is searched. */

@@ -8,7 +8,12 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** A text to search for in stored bytes, as UTF-8 or UTF-16. Immutable. */
+/**
+ * A text to search for in stored bytes, as UTF-8 or UTF-16. Immutable.
+ *
+ * <p>Case is ignored character by character, so {@code ZOË} finds {@code Zoë}, but {@code SS} does
+ * not find {@code ß}.
+ */
 final class SearchText {
   /** The length of the start of the data that decides whether it is UTF-8. */
   private static final int SAMPLE_BYTES = 64;

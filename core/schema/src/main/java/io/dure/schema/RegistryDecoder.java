@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The built-in registry is used without being configured, so data whose ID it does not have is
  * plain. Thread-safe.
+ *
+ * <p>If the built-in registry is unavailable before its first response, all data is plain. If no
+ * URL of another registry responds, the failure is remembered for all schemas that are not cached.
  */
 public final class RegistryDecoder implements SchemaDecoder {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);

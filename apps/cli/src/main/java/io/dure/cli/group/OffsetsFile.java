@@ -22,6 +22,9 @@ import org.apache.kafka.common.internals.Topic;
 /**
  * The CSV format of {@code kafka-consumer-groups}: {@code topic,partition,offset} for one group,
  * and {@code group,topic,partition,offset} for several. Also reads it as spreadsheets save it.
+ *
+ * <p>Such a file may be UTF-8 or UTF-16, and have semicolons or tabs, a header, empty rows and
+ * thousands separators. An ambiguous value such as {@code 1.23E+11} is rejected.
  */
 final class OffsetsFile {
   private static final int MAX_BYTES = 16 << 20;

@@ -22,7 +22,12 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
-/** Converts an object in the format of {@link RecordJson} or of {@code kcat -J} to a record. */
+/**
+ * Converts an object in the format of {@link RecordJson} or of {@code kcat -J} to a record.
+ *
+ * <p>A misspelled field is an error, and any other unknown field causes a warning. A timestamp in
+ * seconds is rejected, and so is binary data from kcat, which is not valid JSON.
+ */
 record ProduceJson(
     ProduceInputOptions options,
     ProduceCodec keys,

@@ -23,6 +23,10 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
  * Runs a shell command for a record, and derives the acknowledgement from its exit status. Record
  * data reaches the command only through its standard input and its environment.
  *
+ * <p>Standard input is the value, or the record in the format of {@code --format}, {@code --keys}
+ * or {@code -o json}. The key is in the environment as text only if it is UTF-8 without a zero
+ * byte.
+ *
  * @param input returns the standard input of the command
  */
 record QueueExec(

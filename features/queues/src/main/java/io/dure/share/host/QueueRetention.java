@@ -26,6 +26,8 @@ import java.util.function.Consumer;
  *
  * <p>A leader's own check spares all records within {@code share.retention.bytes}, so a restart, a
  * failover or a missing response can only delay a deletion. Runs on one event loop.
+ *
+ * <p>A queue counts if it has a start in the topic or a subscribed worker.
  */
 public final class QueueRetention {
   private static final long MIN_INTERVAL_MS = 1_000;

@@ -37,6 +37,9 @@ import java.util.stream.LongStream;
 /**
  * Completes what a share-partition knows of its records with their keys and times from the log.
  * Used for one step on the partition's event loop, which may wait for the records.
+ *
+ * <p>The oldest waiting record is the one that has been due for the longest time. It is unknown if
+ * the next 1,024 unexamined records are all delayed.
  */
 final class RecordInspector implements RecordWalk.Reader {
   static final int MAX_EXAMINED = 1_024;
