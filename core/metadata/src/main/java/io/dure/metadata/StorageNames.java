@@ -2,7 +2,13 @@ package io.dure.metadata;
 
 import io.dure.base.TopicId;
 
-/** The rules for the {@linkplain TopicImage#storageName storage names} of topics. */
+/**
+ * The rules for the {@linkplain TopicImage#storageName storage names} of topics.
+ *
+ * <p>Lag monitors that read {@code __consumer_offsets} do not see storage names. As on Kafka, they
+ * see tombstones for the offsets of a deleted topic, and the current name for those of an existing
+ * one.
+ */
 public final class StorageNames {
   /** Not allowed in topic names, so that a generated storage name is never the name of a topic. */
   private static final String SEPARATOR = "+";

@@ -32,6 +32,11 @@ import java.util.stream.Stream;
 /**
  * Decides which settings, ACLs, quotas, users and teams of a point a restore adds. It changes no
  * topic, group or user that the cluster already has, and no value that its operator has set.
+ *
+ * <p>It therefore omits a cluster-wide setting and the quotas of existing clients if the cluster
+ * has a topic, the settings of an existing group, an ACL that covers an existing topic or group or
+ * lies within a denial that does, and a team whose prefix is in use. It also omits a shorter {@code
+ * backup.retention.ms}. A quota for a new client ID or address is added.
  */
 public final class MetadataRules {
   /**

@@ -15,6 +15,9 @@ import java.util.Optional;
 /**
  * Compares the broker settings that limit clients. A mirror does not copy them, and changing them
  * takes a restart of all brokers. Stateless.
+ *
+ * <p>The limits are read from the source broker with the lowest ID. A difference is only a note if
+ * it concerns the expiry of idle clients, or if this cluster does not support the value.
  */
 final class BrokerLimits {
   /** The effect of a value in this cluster that differs in one direction. */

@@ -14,6 +14,9 @@ import java.util.TreeMap;
 /**
  * Deletes the copied offsets that the source lacks in two consecutive passes. One pass is not
  * enough, because a source also omits the offsets of a topic that it has just deleted or denied.
+ *
+ * <p>The copies stay while the group cannot be read from the source, or has members in this
+ * cluster.
  */
 final class OffsetRemoval {
   private static final int CONCURRENT_REQUESTS = 16;

@@ -19,6 +19,9 @@ import java.util.function.Consumer;
  * Continues the partitions whose next records the source has deleted, unless a group still needs
  * them: its offset on the source is before the source's first record, but not before the copy's.
  * The offsets are read after the deletion, because applications delete what they have consumed.
+ *
+ * <p>While the groups cannot be read, a partition waits. It also stops if the copy has more open
+ * transactions than there are skipped offsets to hold their abort markers.
  */
 record DeletedRecords(Source source, MirrorSelection selection) {
   /** A partition's log start offset on the source, which is beyond the fetch offset. */

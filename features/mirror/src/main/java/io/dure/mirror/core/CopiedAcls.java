@@ -23,6 +23,9 @@ import java.util.stream.Stream;
  * covers. With {@link MirrorOptions#wideAcls}, it is copied unchanged. In both cases, the source's
  * denials apply wherever the mirror allows something, and no copied ACL grants the administration
  * of this cluster.
+ *
+ * <p>Narrowing and deleting keep the ACLs that the applications of promoted topics may use.
+ * Narrowing also keeps wide denials, and deleting after a promotion keeps all denials.
  */
 public final class CopiedAcls {
   /** Limits the memory for narrowing, which multiplies ACLs by resources. */
