@@ -68,7 +68,12 @@ final class ZooKeeperSettings {
     }
   }
 
-  /** Rejects a configuration that relies on ZooKeeper to discover other brokers. */
+  /**
+   * Rejects a configuration that relies on ZooKeeper to discover other brokers, as a replication
+   * factor above 1 shows. A new broker is also rejected if its ID or {@code min.insync.replicas} is
+   * above 1, if it lists several ZooKeeper servers, or if the variables for Confluent's image omit
+   * the replication factor of the offsets topic.
+   */
   static void rejectCluster(Map<String, String> settings, ImageVariables image)
       throws ConfigException {
     boolean listsMembers =

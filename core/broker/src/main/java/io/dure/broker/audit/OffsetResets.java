@@ -19,7 +19,8 @@ import org.apache.kafka.common.message.OffsetCommitResponseData;
  * Describes the offset commits from outside a group. A reset uses the same request as the commit of
  * a consumer that assigns its own partitions, so only their number tells them apart: a consumer
  * keeps committing, however long its interval is and however often it reconnects. Only the first
- * commits of a series are therefore recorded. Thread-safe.
+ * commits of a series are therefore recorded. A series has one user, IP address, client ID, group
+ * and first partition. Thread-safe.
  */
 public final class OffsetResets
     implements Changes<OffsetCommitRequestData, OffsetCommitResponseData> {

@@ -89,7 +89,7 @@ class OperatorGuidesIT {
 
     guide("secure/quotas.md").runBlocks("# Quotas");
     guide("secure/acls.md").runBlocks("# ACLs");
-    guide("secure/audit.md").runBlocks("## Producers of a topic");
+    guide("secure/audit.md").runBlocks("# Audit log");
     guide("operate/monitoring.md").runBlocks("# Monitoring");
 
     guide.run("./dure quota list", "...billing...");
