@@ -73,6 +73,8 @@ final class PasswordCallbacks implements LoginCallbacks {
               _ -> {} // leave the owner unset: delegation tokens are not supported
       case ScramCredentialCallback scram -> {
         ScramMechanism hash = mechanism.scram().orElseThrow();
+        // The last snapshot may have a password that has been replaced since.
+        undecided = !fromBroker && !passwords.isLoaded();
         candidates = passwords.credential(hash, user, fromBroker);
         candidates.ifPresentOrElse(scram::scramCredential, () -> undecided = true);
       }

@@ -28,7 +28,7 @@ public final class UserPasswords {
     /** The password from before a rotation, which is still valid. */
     PREVIOUS,
     WRONG,
-    /** The metadata has not been loaded yet and may contain this user. */
+    /** The metadata has not been loaded yet and may contain this user or this password. */
     UNDECIDED
   }
 
@@ -119,6 +119,14 @@ public final class UserPasswords {
     return isBroker(user) || stored.of(mechanism, user).isPresent();
   }
 
+  /**
+   * Returns whether a later lookup may reject a user. The metadata can arrive between a lookup and
+   * this call, so the call must come first.
+   */
+  boolean isLoaded() {
+    return stored.isLoaded();
+  }
+
   private boolean isBroker(String user) {
     return brokers.filter(account -> account.user().equals(user)).isPresent();
   }
@@ -145,6 +153,7 @@ public final class UserPasswords {
     if (right) {
       return new Result(Verdict.RIGHT, 0);
     }
+    boolean isDecided = configured.containsKey(user) || isLoaded();
     boolean hashed = false;
     for (ScramMechanism mechanism : usable) {
       List<Candidate> candidates = candidates(mechanism, user);
@@ -165,7 +174,6 @@ public final class UserPasswords {
         }
       }
     }
-    boolean isDecided = hashed || configured.containsKey(user) || stored.isLoaded();
     return new Result(isDecided ? Verdict.WRONG : Verdict.UNDECIDED, 0);
   }
 
@@ -208,12 +216,13 @@ public final class UserPasswords {
    */
   Optional<ScramCandidates> credential(ScramMechanism mechanism, String user, boolean fromBroker)
       throws GeneralSecurityException {
+    boolean isLoaded = isLoaded();
     // Computed for every user, so that the response time does not reveal which users exist.
     ScramCredential mock = mocks.of(mechanism, user);
     List<Candidate> found = candidates(mechanism, user);
     if (isBroker(user) && (fromBroker || found.isEmpty())) {
       found = List.of(new Candidate(brokerCredentials(mechanism, mock), 0));
-    } else if (found.isEmpty() && stored.isLoaded()) {
+    } else if (found.isEmpty() && isLoaded) {
       found = List.of(new Candidate(mock, 0));
     }
     return found.isEmpty()

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 
 /**
@@ -30,6 +31,8 @@ public final class Accounts implements StoredPasswords {
   private long maxSessionMs;
   private final UUID clusterId = UUID.randomUUID();
   private volatile boolean known = true;
+  private volatile boolean isCurrent = true;
+  private final AtomicInteger lookupsUntilLoaded = new AtomicInteger();
 
   /** Adds PLAIN users, given as alternating names and passwords. */
   public Accounts plain(String... users) {
@@ -102,6 +105,17 @@ public final class Accounts implements StoredPasswords {
     known = now;
   }
 
+  /** Makes the stored users those of a snapshot, whose successors have not been loaded. */
+  void setOutdated() {
+    isCurrent = false;
+  }
+
+  /** Hides the stored users until this many lookups have missed. */
+  void loadAfterLookups(int count) {
+    known = false;
+    lookupsUntilLoaded.set(count);
+  }
+
   public Logins logins() throws GeneralSecurityException {
     var settings =
         new LoginSettings(
@@ -117,11 +131,16 @@ public final class Accounts implements StoredPasswords {
 
   @Override
   public Optional<ScramCredential> of(ScramMechanism mechanism, String user) {
-    return known ? Optional.ofNullable(stored.get(List.of(mechanism, user))) : Optional.empty();
+    boolean wasKnown = known;
+    known = wasKnown || lookupsUntilLoaded.decrementAndGet() == 0;
+    return wasKnown ? Optional.ofNullable(stored.get(List.of(mechanism, user))) : Optional.empty();
   }
 
   @Override
   public List<String> users() {
+    if (!known) {
+      return List.of();
+    }
     return stored.keySet().stream().map(key -> key.get(1).toString()).distinct().sorted().toList();
   }
 
@@ -132,6 +151,6 @@ public final class Accounts implements StoredPasswords {
 
   @Override
   public boolean isLoaded() {
-    return known;
+    return known && isCurrent;
   }
 }

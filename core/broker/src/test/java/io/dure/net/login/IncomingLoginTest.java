@@ -393,6 +393,44 @@ class IncomingLoginTest {
         .isInstanceOf(LoginStep.Complete.class);
   }
 
+  @Test
+  void userWhoIsLoadedDuringTheLookupIsNotRejected() throws Exception {
+    accounts.loadAfterLookups(2);
+    assertThat(authenticate("PLAIN", plain("bob", "builder")))
+        .isInstanceOf(LoginStep.Disconnect.class);
+
+    accounts.loadAfterLookups(1);
+    assertThat(authenticate("SCRAM-SHA-256", "n,,n=bob,r=a".getBytes(StandardCharsets.UTF_8)))
+        .isInstanceOf(LoginStep.Disconnect.class);
+  }
+
+  @Test
+  void passwordThatDiffersFromAnOutdatedSnapshotIsNotRejected() throws Exception {
+    assertThat(scramWithAnotherPassword()).isInstanceOf(LoginStep.Fail.class);
+    accounts.setOutdated();
+
+    assertThat(scramWithAnotherPassword()).isInstanceOf(LoginStep.Disconnect.class);
+    assertThat(authenticate("PLAIN", plain("bob", "newer")))
+        .isInstanceOf(LoginStep.Disconnect.class);
+    assertThat(authenticate("PLAIN", plain("bob", "builder")))
+        .isInstanceOf(LoginStep.Complete.class);
+  }
+
+  private LoginStep scramWithAnotherPassword() throws Exception {
+    IncomingLogin login = accounts.logins().begin();
+    step(login, handshake("SCRAM-SHA-256", 1));
+    var first =
+        (LoginStep.Respond) step(login, token("n,,n=bob,r=a".getBytes(StandardCharsets.UTF_8)));
+    ByteBuffer challenge = ((ResponseFrame.Bytes) first.frame()).bytes();
+    String nonce =
+        StandardCharsets.ISO_8859_1
+            .decode(challenge)
+            .toString()
+            .replaceFirst("(?s).*(r=a\\w+),s=.*", "$1");
+    String proof = Base64.getEncoder().encodeToString(new byte[32]);
+    return step(login, token(("c=biws," + nonce + ",p=" + proof).getBytes(StandardCharsets.UTF_8)));
+  }
+
   // ---- brokers
 
   @ParameterizedTest

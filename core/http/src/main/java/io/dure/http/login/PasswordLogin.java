@@ -88,6 +88,10 @@ public final class PasswordLogin {
             () -> accounts.check(user, password));
     return switch (check) {
       case RIGHT, PREVIOUS -> {
+        if (version.isEmpty() && accounts.passwordVersion(user).isPresent()) {
+          // The user was loaded meanwhile, and a session without its version would end at once.
+          yield compare(user, password, host);
+        }
         accounts.onLogin(user, check, service, host);
         failures.succeeded(user, host);
         yield new Outcome.Right(version.orElse(""));
@@ -103,7 +107,11 @@ public final class PasswordLogin {
             version.isEmpty() ? "unknown user" : "invalid password for user " + user);
         yield new Outcome.Wrong();
       }
-      case UNDECIDED -> new Outcome.Undecided();
+      case UNDECIDED -> {
+        // The password was compared with that of a known user, so the attempt counts as a guess.
+        version.ifPresent(_ -> failures.failed(user, host, nowMs.getAsLong()));
+        yield new Outcome.Undecided();
+      }
     };
   }
 }

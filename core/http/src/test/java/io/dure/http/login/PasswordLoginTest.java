@@ -41,6 +41,31 @@ class PasswordLoginTest {
   }
 
   @Test
+  void undecidedPasswordsOfAKnownUserCountAsGuesses() {
+    accounts.hasCaughtUp = false;
+    for (int i = 0; i < FailedLogins.ALLOWED_FAILURES; i++) {
+      assertThat(attempt("wrong", "10.0.0.1")).isEqualTo(new Outcome.Undecided());
+    }
+
+    assertThat(attempt("r:oot", "10.0.0.1")).isInstanceOf(Outcome.TooEarly.class);
+  }
+
+  @Test
+  void userWhoIsLoadedDuringTheCheckGetsTheVersionOfThePassword() {
+    var loading =
+        new FakeAccounts() {
+          @Override
+          public Check check(String user, String password) {
+            passwords.put("ann", "secret");
+            return super.check(user, password);
+          }
+        };
+
+    assertThat(new PasswordLogin("console", loading, nowMs::get).check("ann", "secret", "10.0.0.1"))
+        .isEqualTo(new Outcome.Right("secret"));
+  }
+
+  @Test
   void rightPasswordIsRememberedUntilItChangesOrExpires() {
     accounts.passwords.put("ann", "old");
     assertThat(login.check("ann", "old", "10.0.0.1")).isInstanceOf(Outcome.Right.class);
@@ -60,7 +85,7 @@ class PasswordLoginTest {
   void loginIsUndecidedUntilUsersAreLoaded() {
     accounts.hasCaughtUp = false;
     for (int i = 0; i <= FailedLogins.ALLOWED_FAILURES; i++) {
-      assertThat(attempt("wrong", "10.0.0.1")).isEqualTo(new Outcome.Undecided());
+      assertThat(login.check("ann", "secret", "10.0.0.1")).isEqualTo(new Outcome.Undecided());
     }
   }
 
