@@ -153,6 +153,15 @@ export default async function ({page, broker: shared, startBroker, check, until,
   await shows('an administrative permission is pointed out', dialog.getByText('obtain every permission'));
   await page.keyboard.press('Escape');
 
+  const deny = {principal: 'User:ann', permission: 'DENY', operation: 'WRITE', type: 'TOPIC', name: 'orders'};
+  await send('admin', 'secret', 'security/acls/add', deny);
+  await broker.dure(['produce', 'orders', '--command-config', properties], '1\n').catch(() => {});
+  const producerId = page.locator('main tbody tr', {hasText: 'idempotent write'});
+  await shows('a denied producer ID names the DENY', producerId.getByText('Denied by ACL: DENY WRITE TOPIC orders'));
+  await capture('deny');
+  await producerId.getByRole('button', {name: 'Remove'}).click();
+  await submit();
+
   // Deletion, in Korean
   await page.locator('#language').selectOption('ko');
   await page.locator('#to-security').click();

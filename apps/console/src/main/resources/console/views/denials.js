@@ -2,9 +2,17 @@
 
 import {h, renew, count, moment} from '../dom.js';
 import {get, inTurn} from '../net.js';
-import {t, tn} from '../words.js';
+import {t, tn, addWords} from '../words.js';
 import {blockTable} from './blocks.js';
 import {addSuggested, removeAcl, grant} from './acl-dialogs.js';
+
+addWords({
+  en: {
+    de_missing_1: 'The denials of broker {list} are missing, because it is not responding.',
+    de_missing: 'The denials of brokers {list} are missing, because they are not responding.',
+  },
+  ko: {de_missing: '응답하지 않는 브로커({list})의 거부 내역은 빠져 있습니다.'},
+});
 
 const EVERY_MS = 3000;
 const word = name => name.toLowerCase().replaceAll('_', ' ');
@@ -37,7 +45,7 @@ function advice({principal, rule, suggestions}, mayAlter, done) {
   );
 }
 
-export function open(main) {
+export function open(main, {state}) {
   const body = h('div', {class: 'card'}, t('loading'));
   let asked = 0;
   let drawn = '';
@@ -47,8 +55,9 @@ export function open(main) {
     asked = Date.now();
     try {
       const [{nodes}, may] = await Promise.all([get('denials'), get('security')]);
+      const missing = state.pulse.brokers.map(b => b.id).filter(id => !nodes.some(({node}) => node === id));
       // Replacing a button could swallow a click.
-      const content = JSON.stringify([nodes, may.alter]);
+      const content = JSON.stringify([nodes, missing, may.alter]);
       if (content === drawn) return;
       drawn = content;
       const all = nodes.flatMap(({node, denials}) => denials.map(d => ({...d, node})));
@@ -56,6 +65,7 @@ export function open(main) {
       const hidden = nodes.reduce((sum, each) => sum + each.hidden, 0);
       renew(
         body,
+        missing.length > 0 && h('p', {role: 'status', class: 'note'}, tn('de_missing', missing.length, {list: missing.join(', ')})),
         all.length
           ? blockTable(
               [
@@ -77,7 +87,7 @@ export function open(main) {
                 advice(d, may.alter, load),
               ]),
             )
-          : hidden
+          : hidden || missing.length
             ? null
             : h('p', {class: 'empty'}, t('nodenials')),
         hidden ? h('p', {class: 'soft'}, tn('hiddendenials', hidden)) : null,

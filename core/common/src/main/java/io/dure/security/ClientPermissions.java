@@ -75,8 +75,14 @@ public final class ClientPermissions {
    * it exists.
    */
   public boolean allowsOnAny(AclOperation operation, ResourceType type) {
-    if (decide(operation, type, UNUSED_SUFFIX).allowed()) {
-      return true;
+    return decideOnAny(operation, type).allowed();
+  }
+
+  /** Like {@link #allowsOnAny}. A denial has a DENY ACL that overrides a grant, if there is one. */
+  public Decision decideOnAny(AclOperation operation, ResourceType type) {
+    Decision decision = decide(operation, type, UNUSED_SUFFIX);
+    if (decision.allowed()) {
+      return decision;
     }
     List<ResourcePattern> allowed = new ArrayList<>();
     for (PrincipalAcls some : own()) {
@@ -88,8 +94,10 @@ public final class ClientPermissions {
         }
       });
     }
-    return allowed.stream()
-        .anyMatch(pattern -> decide(operation, type, resourceOf(pattern)).allowed());
+    for (int i = 0; i < allowed.size() && !decision.allowed(); i++) {
+      decision = decide(operation, type, resourceOf(allowed.get(i)));
+    }
+    return decision;
   }
 
   /**

@@ -45,6 +45,15 @@ public interface Access {
   boolean allowsOnAny(AclOperation operation, ResourceType type);
 
   /**
+   * Returns true if the client may obtain a producer ID, which requires WRITE on any topic or
+   * IDEMPOTENT_WRITE on the cluster. A denial is logged along with the ACL that causes it.
+   */
+  default boolean allowsProducerId() {
+    return allowsOnAny(AclOperation.WRITE, ResourceType.TOPIC)
+        || allowsOnCluster(AclOperation.IDEMPOTENT_WRITE);
+  }
+
+  /**
    * Returns the same client's permissions according to the ACLs in {@code image}, for decisions
    * that are reevaluated after the request.
    */

@@ -29,6 +29,20 @@ record ClientAccess(ClientPermissions permissions, String api, AccessLog log) im
   }
 
   @Override
+  public boolean allowsProducerId() {
+    Decision onTopics = permissions.decideOnAny(AclOperation.WRITE, ResourceType.TOPIC);
+    if (onTopics.allowed()) {
+      return true;
+    }
+    var subject =
+        subject(AclOperation.IDEMPOTENT_WRITE, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
+    Decision onCluster = permissions.decide(subject.operation(), subject.type(), subject.name());
+    boolean isOverridden = !onCluster.allowed() && onTopics instanceof Decision.ByAcl;
+    log.logDecision(api, subject, isOverridden ? onTopics : onCluster);
+    return onCluster.allowed();
+  }
+
+  @Override
   public Access asOf(ClusterImage image) {
     return new ClientAccess(permissions.withAcls(image.acls()), api, log);
   }

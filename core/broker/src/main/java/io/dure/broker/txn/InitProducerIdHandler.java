@@ -79,10 +79,7 @@ public final class InitProducerIdHandler
           ? WireError.NONE
           : WireError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
     }
-    return access.allowsOnAny(AclOperation.WRITE, ResourceType.TOPIC)
-            || access.allowsOnCluster(AclOperation.IDEMPOTENT_WRITE)
-        ? WireError.NONE
-        : WireError.CLUSTER_AUTHORIZATION_FAILED;
+    return access.allowsProducerId() ? WireError.NONE : WireError.CLUSTER_AUTHORIZATION_FAILED;
   }
 
   private static TxnCommand command(

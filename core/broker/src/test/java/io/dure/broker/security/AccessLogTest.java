@@ -8,11 +8,14 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
+import io.dure.security.AclSet;
+import io.dure.security.Authorizer;
 import io.dure.security.Decision;
 import io.dure.security.PermissionType;
 import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,6 +53,28 @@ class AccessLogTest {
 
   private List<String> lines() {
     return lines.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+  }
+
+  @Test
+  void deniedProducerIdNamesTheAclThatOverridesTheGrant() {
+    var topic = ResourcePattern.literal(ResourceType.TOPIC, "t1");
+    var grant = new Acl(topic, "User:ann", "*", AclOperation.WRITE, PermissionType.ALLOW);
+    var deny = new Acl(topic, "User:ann", "*", AclOperation.WRITE, PermissionType.DENY);
+
+    assertThat(access(grant).allowsProducerId()).isTrue();
+    assertThat(log.denials()).isEmpty();
+    assertThat(access().allowsProducerId()).isFalse();
+    assertThat(log.denials().getFirst().decision()).isEqualTo(new Decision.ByDefault(false));
+    assertThat(access(grant, deny).allowsProducerId()).isFalse();
+    assertThat(log.denials().getFirst().decision()).isEqualTo(new Decision.ByAcl(deny));
+  }
+
+  private ClientAccess access(Acl... acls) {
+    var authorizer = new Authorizer(Set.of(), false);
+    return new ClientAccess(
+        authorizer.permissionsOf("User:ann", "10.0.0.1", AclSet.of(List.of(acls))),
+        "InitProducerId",
+        log);
   }
 
   /** External tools parse these lines, so the wording must match Kafka's. */
