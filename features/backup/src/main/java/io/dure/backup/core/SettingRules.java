@@ -97,6 +97,13 @@ public final class SettingRules {
     return notices;
   }
 
+  /** Returns the sentence that replaces the notices while the settings of nodes may be outdated. */
+  public static String restartNotice(Collection<NodeId> restarted) {
+    return ("It is unknown whether the settings still differ, because broker(s) %s have not reported"
+            + " theirs since a restart. Repeat the check in a moment.")
+        .formatted(listed(restarted));
+  }
+
   /** Returns the values with their nodes, unless all nodes have the same. */
   private static Optional<String> differences(Readings in, Function<Response, String> value) {
     Map<String, Set<NodeId>> byValue = new TreeMap<>();

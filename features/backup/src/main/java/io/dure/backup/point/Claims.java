@@ -88,7 +88,7 @@ final class Claims {
 
   /** Returns a sentence for each setting that differs between the nodes. */
   List<String> notices() {
-    return SettingRules.notices(settings.readings());
+    return settings.notices();
   }
 
   /**

@@ -90,6 +90,20 @@ class SettingScenariosTest {
   }
 
   @Test
+  void differenceIsNotReportedAfterARestartHasRemovedIt() {
+    site.restartWith(BackupKeys.INTERVAL_MS, 3_600_000, site.cluster.voters());
+    NodeId follower = site.node(1);
+    site.restartWith(BackupKeys.INTERVAL_MS, 1_800_000, List.of(follower));
+    site.point();
+    assertThat(status(site).settingNotices()).singleElement().asString().contains("1800000 on");
+
+    site.restartWith(BackupKeys.INTERVAL_MS, 3_600_000, List.of(follower));
+    assertThat(status(site).settingNotices()).singleElement().asString().contains("is unknown");
+    site.cluster.runForMs(1_000);
+    assertThat(status(site).settingNotices()).isEmpty();
+  }
+
+  @Test
   void differentSecretsAreReported() {
     site.restartWith(BackupKeys.SECRET, "one", List.of(other));
     site.restartWith(BackupKeys.SECRET, "another", List.of(site.node(2)));
