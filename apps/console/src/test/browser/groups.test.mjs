@@ -38,28 +38,36 @@ export default async function ({page, broker, check, until, capture}) {
   await until('the preview shows old and new offsets', async () => /groups-orders-0\s+2\s+0\s+repeats 2\s+groups-orders-1\s+–\s+0/.test(await dialog.innerText()));
   await dialog.getByLabel('New position').selectOption('time');
   await dialog.locator('[name=time]').fill('2999-01-01T00:00');
-  await shows('a time after the last record selects the end', 'Records skipped: 3.');
+  await shows('a time after the last record selects the end', 'Records skipped: at least 3.');
+  check('a partition without an offset is not counted as exact', /Up to 5 records are also skipped.*groups-orders-1\s+–\s+5\s+skips up to 5/s.test(await dialog.innerText()));
   await dialog.getByLabel('New position').selectOption('latest');
   await showsCommand("group reset 'groups <b>' --topic groups-orders --to latest");
   await capture('reset');
   await submit('Reset offsets');
   await until('the offsets are reset', async () => await column('Committed offset') === '5,5');
   await capture('group');
+  await page.locator('#lags').getByRole('link', {name: 'groups-orders-0'}).click();
+  await shows('the records of a partition are opened', 'record 8');
+  await page.goBack();
+  await post('topic/truncate', {topic: 'groups-orders', partition: 0, to: 'offset:4', confirm: 'groups-orders'});
   await click('Undo');
   await showsCommand("group reset 'groups <b>' --topic groups-orders --partition 0 --to 2");
   await submit('Undo the reset');
   await until('Undo restores the previous offsets', async () => await column('Committed offset') === '2');
+  check('deleted records are not lag', await column('Lag') === '1 (2 deleted unread)');
+  check('partial figures are marked', /at least 1 \(2 deleted unread\)\s+Time lag\s+at least/.test(await page.locator('#lag').innerText()));
+  await capture('deleted');
 
   await page.locator('#lags td[data-label="Committed offset"] a').focus();
   await post('group/reset', {group: GROUP, topic: 'groups-orders', partition: 0, to: 'earliest'});
-  await until('the committed offset is refreshed', async () => await column('Committed offset') === '0');
-  check('the focus stays on the committed offset', await page.locator('#lags a:focus').textContent() === '0');
+  await until('the committed offset is refreshed', async () => await column('Committed offset') === '4');
+  check('the focus stays on the committed offset', await page.locator('#lags a:focus').textContent() === '4');
 
   await page.locator('#to-audit').click();
   await page.getByLabel('Resource').fill(GROUP);
   await click('Search');
   await shows('the audit log is filtered', "dure audit --resource 'groups <b>'");
-  check('the audit log shows the newest reset first', /console.*set the offsets of group groups <b>.*0=0/s.test(await page.locator('tbody tr').first().innerText()));
+  check('the audit log shows the newest reset first', /console.*set the offsets of group groups <b>.*0=4/s.test(await page.locator('tbody tr').first().innerText()));
   await capture('audit');
   await page.goBack();
 

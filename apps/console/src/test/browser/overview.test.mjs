@@ -117,11 +117,20 @@ export default async function ({page, startBroker, check, until, capture}) {
   await page.keyboard.press('Enter');
   await shows('the last broker cannot be decommissioned', dialog.getByText('no other broker is available'));
   await page.keyboard.press('Escape');
-  for (const [action, next] of [['drain', 'undrain'], ['undrain', 'drain']]) {
-    await page.locator('#' + action).click();
+  await post('topics', {topic: 'single', partitions: 1});
+  await shows('the broker leads the new partition', page.locator('.facts > div', {hasText: /^Leaders1$/}));
+  const change = async (action, next) => {
     await dialog.locator('button.main').click();
     await until(`after ${action}, the focus is on ${next}`, () => page.evaluate((id) => document.activeElement.id === id, next));
-  }
+  };
+  await page.locator('#drain').click();
+  await shows('a drain warns of a partition with one replica', dialog.getByText('remains the leader of single-0'));
+  await change('drain', 'undrain');
+  check('a broker that leads is not drained', await page.locator('.facts .tag.warn').innerText() === 'not drained: leads 1');
+  await until('the cluster is not healthy meanwhile', async () => /problem/.test(await page.locator('#summary').innerText()));
+  await capture('drain');
+  await page.locator('#undrain').click();
+  await change('undrain', 'drain');
   await capture('broker');
 
   check('the focus stays on a link whose target and text change', await page.evaluate(async () => {
@@ -158,4 +167,12 @@ export default async function ({page, startBroker, check, until, capture}) {
   await page.reload();
   await shows('a partition without a leader is red on an offline broker', page.locator('#broker-1.away .tile.orphan'));
   await page.unrouteAll({behavior: 'ignoreErrors'});
+
+  const pulse = await (await page.request.get(broker.url + '/api/pulse')).json();
+  const brokers = [1, 2, 3].map((id) => ({...pulse.brokers[0], id, live: id !== 2, heard: id === 1}));
+  await page.route('**/api/pulse*', (route) => route.fulfill({json: {...pulse, offline: 1, brokers, quorum: {leader: -1, epoch: 2, voters: [1, 2, 3]}}}));
+  await shows('the header says that the majority is lost', page.locator('#summary', {hasText: 'majority lost: 1 of 3 voters reachable'}));
+  await page.locator('#to-brokers').click();
+  await shows('replicas are not called in sync meanwhile', page.locator('td[data-label="Out of sync"]', {hasText: 'unknown'}));
+  await capture('minority');
 }

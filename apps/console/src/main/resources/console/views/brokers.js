@@ -12,6 +12,12 @@ addWords({
   en: {
     br_online: 'online',
     br_drained: 'drained',
+    br_draining: 'not drained: leads {n}',
+    br_stranded_1:
+      'Broker {id} remains the leader of {partitions}, which has no replica on another broker in service. Stopping the broker takes this partition offline.',
+    br_stranded:
+      'Broker {id} remains the leader of {n} partitions that have no replica on another broker in service ({partitions}). Stopping the broker takes them offline.',
+    br_paused: 'Balancing is paused, so no leader moves until it is resumed.',
     br_decommissioned: 'decommissioned',
     br_address: 'Address',
     br_rack: 'Rack',
@@ -25,7 +31,7 @@ addWords({
     br_defaults: 'Settings with default values ({n})',
     br_drain: 'Drain',
     br_drainhint:
-      'All leaders move from broker {id} to other brokers. It keeps its replicas, and receives no new ones until you return it to service.',
+      'Leaders move from broker {id} to other brokers. It keeps its replicas, and receives no new ones until you return it to service.',
     br_undrain: 'Return to service',
     br_undrainhint: 'Broker {id} receives leaders and replicas again.',
     br_decommission: 'Decommission',
@@ -38,6 +44,10 @@ addWords({
   ko: {
     br_online: '온라인',
     br_drained: '드레인됨',
+    br_draining: '드레인 미완료: 리더 {n}개',
+    br_stranded:
+      '서비스 중인 다른 브로커에 복제본이 없는 파티션 {n}개({partitions})의 리더는 {id}번 브로커에 남습니다. 이 브로커를 중지하면 해당 파티션이 오프라인이 됩니다.',
+    br_paused: '밸런싱이 일시 중지되어 있으므로 재개할 때까지 리더가 이동하지 않습니다.',
     br_decommissioned: '폐기 대상',
     br_address: '주소',
     br_rack: '랙',
@@ -51,7 +61,7 @@ addWords({
     br_defaults: '기본값을 사용하는 설정({n}개)',
     br_drain: '드레인',
     br_drainhint:
-      '{id}번 브로커의 모든 리더를 다른 브로커로 옮깁니다. 복제본은 유지되며, 서비스에 복귀할 때까지 새 복제본을 받지 않습니다.',
+      '{id}번 브로커의 리더를 다른 브로커로 옮깁니다. 복제본은 유지되며, 서비스에 복귀할 때까지 새 복제본을 받지 않습니다.',
     br_undrain: '서비스 복귀',
     br_undrainhint: '{id}번 브로커가 다시 리더와 복제본을 받습니다.',
     br_decommission: '폐기',
@@ -73,15 +83,20 @@ export async function loadBrokers(state) {
 }
 
 function stateOf(b, {quorum}) {
-  const tag = (key, kind = '') => h('span', {class: 'tag ' + kind}, t(key));
+  const tag = (key, kind = '', facts = {}) => h('span', {class: 'tag ' + kind}, t(key, facts));
+  const mode = b.mode === 'drained' && b.drain.leads > 0 ? 'draining' : b.mode;
   return h(
     'span',
     {class: 'tags'},
     !b.live ? tag('gone', 'bad') : b.disk ? tag('br_online') : tag('unreachable', 'warn'),
-    b.mode && b.mode !== 'open' && tag('br_' + b.mode, 'warn'),
+    mode && mode !== 'open' && tag('br_' + mode, 'warn', {n: count(b.drain.leads)}),
     b.live && quorum?.leader === b.id && tag('controller', 'quiet'),
   );
 }
+
+/** Warns of the partitions that a drain leaves on the broker. */
+const strandedOf = ({id, drain: {stranded, partitions}}) =>
+  stranded > 0 && h('p', {class: 'warntext'}, tn('br_stranded', stranded, {id, partitions}));
 
 export function diskOf({disk}) {
   if (!disk?.totalBytes) return h('span', {class: 'soft'}, t('unknown'));
@@ -99,6 +114,9 @@ export const rateOf = n => (n === undefined ? '–' : t('persecond', {n: bytes(n
 
 export const brokerLink = b => h('a', {href: '#/brokers/' + b.id}, t('broker', b));
 
+/** Without a controller, the metadata does not show which leaders and replicas have failed since. */
+const ifCurrent = ({quorum}, value) => (quorum?.leader >= 0 ? value : h('span', {class: 'soft'}, t('unknown')));
+
 /** The facts about a broker by text key, as [value, class of the column]. */
 const FACTS = {
   broker_: [brokerLink],
@@ -106,9 +124,9 @@ const FACTS = {
   br_address: [b => h('small', {}, h('code', {}, b.address)), 'minor'],
   br_rack: [b => b.rack || '–', 'minor'],
   br_version: [b => h('span', {title: b.version}, b.version?.split(' ')[0] ?? '–'), 'minor'],
-  br_leaders: [b => count(b.leads), 'num'],
+  br_leaders: [(b, pulse) => ifCurrent(pulse, count(b.leads)), 'num'],
   replicas: [b => count(b.copies), 'num'],
-  late: [b => h('span', {class: b.behind > 0 && 'warntext'}, count(b.behind)), 'num'],
+  late: [(b, pulse) => ifCurrent(pulse, h('span', {class: b.behind > 0 && 'warntext'}, count(b.behind))), 'num'],
   br_data: [b => (b.load ? bytes(b.load.bytes) : '–'), 'num'],
   br_received: [b => rateOf(b.rates?.received), 'num minor'],
   br_sent: [b => rateOf(b.rates?.sent), 'num'],
@@ -134,6 +152,7 @@ export function open(main, {argument, values, state}) {
 function one(main, id, values, state) {
   const actions = h('div', {class: 'row'});
   const facts = h('section', {class: 'card row facts'}, t('loading'));
+  const warning = h('div', {role: 'status', hidden: true});
   const settings = h('section', {class: 'card', hidden: true}, t('loading'));
   const charts = rangedCharts(state, 'brokers/' + encodeURIComponent(id), values, {keys: CHARTS, broker: Number(id)});
   charts.grid.classList.add('pairs');
@@ -147,16 +166,18 @@ function one(main, id, values, state) {
       h('span', {class: 'grow'}),
       actions,
     ),
-    h('div', {class: 'stack'}, facts, charts.ranges, charts.missing, charts.grid, settings),
+    h('div', {class: 'stack'}, warning, facts, charts.ranges, charts.missing, charts.grid, settings),
   );
 
-  function drawFacts({mayAlter, maySeeSettings, brokers}) {
+  function drawFacts({mayAlter, maySeeSettings, balancing, brokers}) {
     const broker = brokers.find(b => String(b.id) === id);
     const buttons = broker && mayAlter ? ACTIONS[broker.mode] : null;
-    const button = name => h('button', {id: name, onclick: () => act(name, broker, brokers)}, t('br_' + name));
+    const button = name => h('button', {id: name, onclick: () => act(name, broker, brokers, balancing)}, t('br_' + name));
     fill(actions, buttons?.map(button));
     // A broker that reports no version is offline.
     settings.hidden = !maySeeSettings || !broker?.version;
+    fill(warning, broker?.mode === 'drained' && strandedOf(broker));
+    warning.hidden = !warning.firstChild;
     if (!broker) return t('br_unknown', {id});
     return Object.entries(FACTS)
       .slice(1)
@@ -195,7 +216,8 @@ function one(main, id, values, state) {
 /** The actions that each mode offers. */
 const ACTIONS = {open: ['drain', 'decommission'], drained: ['undrain', 'decommission'], decommissioned: ['undrain']};
 
-function act(name, {id, copies}, brokers) {
+function act(name, broker, brokers, balancing) {
+  const {id, copies} = broker;
   const danger = name === 'decommission';
   const others = brokers.filter(b => b.id !== id && b.live && b.mode === 'open').length;
   actionDialog({
@@ -204,6 +226,8 @@ function act(name, {id, copies}, brokers) {
     danger,
     fields: [
       h('p', {}, t(`br_${name}hint`, {id, n: count(copies)})),
+      name === 'drain' && strandedOf(broker),
+      name === 'drain' && balancing === false && h('p', {class: 'warntext'}, t('br_paused')),
       danger && others > 0 && h('p', {class: others < 3 && 'warntext'}, tn('br_remaining', others)),
       danger && confirmationField(t('br_confirm')),
     ],

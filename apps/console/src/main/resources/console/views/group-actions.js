@@ -1,7 +1,8 @@
 // The dialogs that reset the offsets of a group, revert a reset, and delete a group.
 
-import {h, table, count} from '../dom.js';
+import {h, table, count, clock} from '../dom.js';
 import {actionDialog, confirmationField, option, withName} from '../dialog.js';
+import {figure} from '../figures.js';
 import {get, post} from '../net.js';
 import {t, addWords} from '../words.js';
 import {lagOf} from './lag.js';
@@ -18,9 +19,11 @@ addWords({
     ga_effect: 'Effect',
     ga_skips: 'skips {n}',
     ga_repeats: 'repeats {n}',
+    ga_mayskip: 'skips up to {n}',
+    ga_uncounted: 'Up to {n} records are also skipped in partitions without a committed offset.',
     ga_totals: 'Records skipped: {skipped}. Records read again: {repeated}.',
     ga_members: 'The group has active members. Stop its consumers first.',
-    ga_done: 'The offsets were reset.',
+    ga_done: 'The offsets were reset at {time}.',
     ga_undo: 'Undo',
     ga_undotitle: 'Undo the reset',
     ga_undohint: 'The group returns to the offsets that it had before the reset.',
@@ -42,9 +45,11 @@ addWords({
     ga_effect: '영향',
     ga_skips: '{n}개 건너뜀',
     ga_repeats: '{n}개 다시 읽음',
-    ga_totals: '건너뛰는 레코드: {skipped}개. 다시 읽는 레코드: {repeated}개.',
+    ga_mayskip: '최대 {n}개 건너뜀',
+    ga_uncounted: '커밋된 오프셋이 없는 파티션에서도 레코드를 최대 {n}개 건너뜁니다.',
+    ga_totals: '건너뛰는 레코드 수: {skipped}. 다시 읽는 레코드 수: {repeated}.',
     ga_members: '그룹에 활성 멤버가 있습니다. 먼저 컨슈머를 중지하세요.',
-    ga_done: '오프셋을 재설정했습니다.',
+    ga_done: '{time}에 오프셋을 재설정했습니다.',
     ga_undo: '실행 취소',
     ga_undotitle: '재설정 취소',
     ga_undohint: '그룹의 오프셋을 재설정 이전으로 되돌립니다.',
@@ -58,20 +63,37 @@ addWords({
   },
 });
 
-const totals = ({skipped, repeated}) => t('ga_totals', {skipped: count(skipped), repeated: count(repeated)});
+const RESETS_KEPT = 20;
+/** The last reset of each group as {user, at, result}, oldest first. It outlasts the page, so that Undo does. */
+const resets = new Map();
+
+const totals = ({skipped, repeated, uncounted}) =>
+  t('ga_totals', {skipped: figure(skipped, uncounted), repeated: count(repeated)}) +
+  (uncounted ? ' ' + t('ga_uncounted', {n: count(uncounted)}) : '');
 const members = n => n > 0 && h('p', {class: 'badtext'}, t('ga_members'));
 const partial = (shown, total) =>
   total > shown && h('p', {class: 'soft'}, t('of', {from: 1, to: count(shown), total: count(total)}));
 
-function effect({distance}) {
+function effect({distance, uncounted}) {
+  if (uncounted) return h('span', {class: 'warntext'}, t('ga_mayskip', {n: count(uncounted)}));
   if (!distance) return '–';
   return distance > 0
     ? h('span', {class: 'warntext'}, t('ga_skips', {n: count(distance)}))
     : t('ga_repeats', {n: count(-distance)});
 }
 
-/** Calls `done` with a message and the parameters for `undoReset`. */
-export function resetOffsets({id: group, topicNames, commits}, done) {
+/** Returns the result of the user's last reset of a group, and its Undo button, which calls `done` with a message. */
+export function lastOutcome(group, user, done) {
+  const last = resets.get(group);
+  if (!last || last.user !== user) return null;
+  return [
+    h('span', {class: 'goodtext'}, t('ga_done', {time: clock(last.at)}), ' ', totals(last.result)),
+    h('button', {onclick: () => undoReset(group, last.result.undo, done)}, t('ga_undo')),
+  ];
+}
+
+/** Calls `done` after the reset, which `lastOutcome` then describes. */
+export function resetOffsets({id: group, topicNames, commits}, user, done) {
   const values = data =>
     positionOf(data) && {group, topic: data.get('topic'), partition: data.get('partition'), to: positionOf(data).to};
   const choices = topicNames.map(name => h('option', {value: name}, name));
@@ -122,7 +144,10 @@ export function resetOffsets({id: group, topicNames, commits}, done) {
     ],
     async submit(data) {
       const result = await post('group/reset', values(data));
-      done(t('ga_done') + ' ' + totals(result), result.undo);
+      resets.delete(group);
+      resets.set(group, {user, at: Date.now(), result});
+      if (resets.size > RESETS_KEPT) resets.delete(resets.keys().next().value);
+      done();
     },
   });
 }
@@ -131,7 +156,7 @@ export function resetOffsets({id: group, topicNames, commits}, done) {
  * Reverts a reset. "group reset --undo" knows only the resets made on the command line, so the equivalent commands name the
  * previous offsets. `undo` maps "offsets.TOPIC" to a list of PARTITION:OLD:NEW.
  */
-export function undoReset(group, undo, done) {
+function undoReset(group, undo, done) {
   const entries = Object.entries(undo).flatMap(([name, list]) =>
     list.split(',').map(entry => [name.replace('offsets.', ''), ...entry.split(':')]),
   );
@@ -151,6 +176,7 @@ export function undoReset(group, undo, done) {
       ]),
     async submit() {
       await post('group/undo', {group, ...undo});
+      resets.delete(group);
       done(t('ga_undone'));
     },
   });
@@ -171,7 +197,7 @@ export function deleteGroup(group) {
           g.total > 0 &&
             table(
               [[t('partition')], [t('committed'), 'num'], [t('lag'), 'num']],
-              g.lags.map(l => [t('move', l), count(l.committed), count(l.lag)]),
+              g.lags.map(l => [t('move', l), count(l.committed), figure(l.lag)]),
             ),
           partial(g.lags.length, g.total),
         ];
@@ -180,6 +206,7 @@ export function deleteGroup(group) {
     command: () => ['group', 'delete', withName(group)],
     async submit(data) {
       await post('group/delete', {group, confirm: data.get('confirm')});
+      resets.delete(group);
       location.hash = '#/groups';
     },
   });

@@ -1,10 +1,11 @@
 // The groups view: the group list, and a single group with its lag and members.
 
 import {h, fill, count} from '../dom.js';
+import {figure} from '../figures.js';
 import {get} from '../net.js';
 import {t} from '../words.js';
-import {deleteGroup, resetOffsets, undoReset} from './group-actions.js';
-import {age, badgeOf, diagnosisOf, hasNoMembers, lagOf, trendOf, trendText} from './lag.js';
+import {deleteGroup, lastOutcome, resetOffsets} from './group-actions.js';
+import {age, badgeOf, deletedOf, diagnosisOf, hasNoMembers, lagOf, timeLagOf, trendOf, trendText} from './lag.js';
 import {listState, listTable, reloading} from './listing.js';
 import {pager} from './pager.js';
 import {queueView} from './queue.js';
@@ -12,8 +13,8 @@ import {problemCard, shutdownCard, threadTable, topologyNote} from './streams.js
 
 const EVERY_MS = 3000;
 
-export function open(main, {argument, values}) {
-  if (argument) return one(main, argument);
+export function open(main, {argument, values, state}) {
+  if (argument) return one(main, argument, state);
   const body = h('div', {class: 'card'}, t('loading'));
   const {listing, beat} = list(body, 'groups', values);
   main.append(h('div', {class: 'head'}, h('h1', {}, t('groups')), h('span', {class: 'grow'}), listing.filter), body);
@@ -32,9 +33,9 @@ function list(body, path, values, topic) {
   const listing = listState(path, values, () => load());
   const row = g => [
     [g.described ? h('a', {href: '#/groups/' + encodeURIComponent(g.id)}, g.id) : g.id, badgeOf(g)],
-    g.described ? h('b', {}, lagOf(g)) : '–',
-    g.type === 'share' ? '–' : age(g.seconds),
-    trendOf(g.trend),
+    g.described ? h('span', {}, h('b', {}, lagOf(g)), deletedOf(g)) : '–',
+    g.type === 'share' || !g.described ? '–' : timeLagOf(g),
+    trendOf(g),
     diagnosisOf(g),
     g.state ? stateOf(g) : '–',
     g.unmeasured === undefined ? '–' : count(g.topics),
@@ -75,12 +76,12 @@ function list(body, path, values, topic) {
   return {listing, beat};
 }
 
-function one(main, group) {
+function one(main, group, state) {
   const pages = {from: 0, uncommittedFrom: 0, membersFrom: 0};
   let known = null;
   const body = h('div', {class: 'stack'}, t('loading'));
   const said = h('p', {role: 'status', class: 'row note outcome'});
-  const reset = h('button', {hidden: true, onclick: () => resetOffsets(known, done)}, t('ga_reset'));
+  const reset = h('button', {hidden: true, onclick: () => resetOffsets(known, state.pulse.user, done)}, t('ga_reset'));
   const erase = h('button', {class: 'danger', hidden: true, onclick: () => deleteGroup(group)}, t('ga_delete'));
   main.append(
     h(
@@ -96,12 +97,10 @@ function one(main, group) {
     body,
   );
 
-  function done(words, undo) {
-    fill(
-      said,
-      h('span', {class: 'goodtext'}, words),
-      undo && h('button', {onclick: () => undoReset(group, undo, done)}, t('ga_undo')),
-    );
+  fill(said, lastOutcome(group, state.pulse?.user, done));
+
+  function done(message) {
+    fill(said, message ? h('span', {class: 'goodtext'}, message) : lastOutcome(group, state.pulse.user, done));
     load();
   }
 
@@ -142,7 +141,7 @@ function one(main, group) {
               ],
               g.lags.map(l => [
                 partitionLink(l),
-                h('b', {}, count(l.lag)),
+                h('span', {}, h('b', {}, figure(l.lag)), deletedOf(l)),
                 age(l.seconds),
                 ...ifMembers(owner(l)),
                 // The ID keeps the focus when the offset changes.
@@ -200,15 +199,16 @@ function summary(g) {
     h(
       'div',
       {class: 'row facts'},
-      fact(t('lag'), lagOf(g)),
-      fact(t('seconds'), age(g.seconds)),
+      fact(t('lag'), [lagOf(g), deletedOf(g)]),
+      fact(t('seconds'), timeLagOf(g)),
       fact(t('lag_diagnosis'), [diagnosisOf(g), ' ', badgeOf(g)]),
       stateOf(g) && fact(t('state'), g.state),
       fact(t('type'), g.type),
       fact(t('coordinator'), String(g.coordinator)),
     ),
     h('p', {}, t('laghint_' + g.diagnosis.kind)),
-    g.trend.length > 1 && h('div', {}, trendOf(g.trend), h('small', {class: 'soft'}, trendText(g.trend))),
+    g.deleted > 0 && h('p', {class: 'warntext'}, t('lag_deletedhint')),
+    g.trend.length > 1 && h('div', {}, trendOf(g), h('small', {class: 'soft'}, trendText(g))),
   );
 }
 
@@ -224,4 +224,4 @@ const records = p => `#/topics/${encodeURIComponent(p.topic)}?partition=${p.part
 const partitionLink = p => h('a', {href: records(p)}, t('move', p));
 
 /** Returns a link to the records that the group will read next. */
-const unread = l => `${records(l)}&from=offset:${l.committed}`;
+const unread = l => `${records(l)}&from=offset:${l.committed + l.deleted}`;

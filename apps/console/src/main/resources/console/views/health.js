@@ -3,13 +3,26 @@
 import {h, renew} from '../dom.js';
 import {get} from '../net.js';
 import {silentBroker} from '../outage.js';
-import {t, tn, currentLanguage} from '../words.js';
+import {t, tn, addWords, currentLanguage} from '../words.js';
 import {backupFacts} from './backup.js';
+
+addWords({
+  en: {he_nomajority: 'majority lost: {n} of {all} voters reachable'},
+  ko: {he_nomajority: '과반수 상실: 투표자 {all}개 중 {n}개 응답'},
+});
 
 const EVERY_MS = 3000;
 const KIND = {HIGH: 'bad', MEDIUM: 'warn', LOW: 'good'};
 
 export const problemsOf = ({findings}) => (findings ?? []).filter(f => f.severity !== 'LOW');
+
+/** Describes a metadata quorum whose majority this broker cannot reach. A controller elsewhere may still reach it. */
+function lostMajority({node, quorum, brokers}) {
+  if (!quorum || (quorum.leader >= 0 && quorum.leader !== node)) return null;
+  const n = quorum.voters.filter(id => id === node || brokers.some(b => b.id === id && b.heard)).length;
+  const all = quorum.voters.length;
+  return all > 0 && 2 * n <= all && t('he_nomajority', {n, all});
+}
 
 /** Returns the state of the cluster as [good, warn or bad; text]. It is good only if it is known. */
 export function summary(state) {
@@ -18,8 +31,11 @@ export function summary(state) {
   if (!p) return ['warn', t('loading')];
   const away = p.brokers.filter(b => !b.live).map(b => b.id);
   if (p.waitsFor.length && !p.brokers.length) return ['warn', t('starting')];
-  if (p.offline) return ['bad', tn('offline', p.offline)];
+  // Without a controller, the metadata does not show which brokers and partitions have failed since.
+  const minority = lostMajority(p);
+  if (minority) return ['bad', minority];
   if (!p.quorum || p.quorum.leader < 0) return ['bad', t('nocontroller')];
+  if (p.offline) return ['bad', tn('offline', p.offline)];
   if (away.length) return ['warn', tn('away', away.length, {list: away.join(', ')})];
   if (p.behind) return ['warn', tn('behind', p.behind)];
   const problems = problemsOf(state);

@@ -1,11 +1,15 @@
 // The presentation of a group's lag: its amount, trend and diagnosis.
 
 import {h, svg, count, clock} from '../dom.js';
+import {figure} from '../figures.js';
 import {t, tn, addWords} from '../words.js';
 
 addWords({
   en: {
     lag_trend: 'Trend',
+    lag_deleted: '({n} deleted unread)',
+    lag_deletedhint:
+      'Retention or a truncation deleted records before the group read them. They are not part of the lag.',
     lag_diagnosis: 'Diagnosis',
     lag_change: 'From {first} at {since} to {last} now. Maximum: {most}.',
     lag_PROBLEM: 'needs attention',
@@ -41,7 +45,7 @@ addWords({
       'The group has offsets for partitions that no member reads. Check the subscriptions of its consumers.',
     laghint_NO_COMMITS: 'The group has members but no committed offsets, so its lag is unknown.',
     laghint_UNKNOWN: 'Some partitions have no committed offset, or their leader is not responding.',
-    laghint_UP_TO_DATE: 'The group has consumed all records.',
+    laghint_UP_TO_DATE: 'No records are waiting for the group.',
     laghint_FALLING_BEHIND:
       'Records are written faster than they are consumed. Add consumers, or reduce the processing time.',
     laghint_CATCHING_UP: 'The lag has decreased in the last minutes.',
@@ -49,8 +53,10 @@ addWords({
   },
   ko: {
     lag_trend: '추이',
+    lag_deleted: '(읽기 전 삭제 {n}개)',
+    lag_deletedhint: '그룹이 읽기 전에 보존 정책이나 삭제 요청으로 레코드가 삭제되었습니다. 이 레코드는 지연에 포함되지 않습니다.',
     lag_diagnosis: '진단',
-    lag_change: '{since}에 {first}, 현재 {last}입니다. 최댓값: {most}.',
+    lag_change: '{since}에 {first}, 현재 {last}. 최댓값: {most}.',
     lag_PROBLEM: '확인 필요',
     laghint_PROBLEM: '레코드를 전달할 수 없거나 데드 레터를 기록할 수 없습니다. 원인은 그룹 페이지에 표시됩니다.',
     lag_NO_MEMBERS: '멤버 없음',
@@ -82,7 +88,7 @@ addWords({
     laghint_UNASSIGNED: '그룹의 오프셋은 있지만 읽는 멤버가 없는 파티션이 있습니다. 컨슈머의 구독을 확인하세요.',
     laghint_NO_COMMITS: '그룹에 멤버는 있지만 커밋된 오프셋이 없어 지연을 알 수 없습니다.',
     laghint_UNKNOWN: '일부 파티션에 커밋된 오프셋이 없거나 리더가 응답하지 않습니다.',
-    laghint_UP_TO_DATE: '그룹이 모든 레코드를 소비했습니다.',
+    laghint_UP_TO_DATE: '그룹이 읽을 레코드가 남아 있지 않습니다.',
     laghint_FALLING_BEHIND:
       '레코드가 소비되는 속도보다 빠르게 기록되고 있습니다. 컨슈머를 추가하거나 처리 시간을 줄이세요.',
     laghint_CATCHING_UP: '최근 몇 분 동안 지연이 줄었습니다.',
@@ -115,9 +121,17 @@ export function age(seconds) {
 export function lagOf(g) {
   if (g.unmeasured === undefined) return t('unknown');
   if (g.commits === 0) return t('nocommits');
-  if (g.unmeasured) return g.lag ? t('atleast', {n: count(g.lag)}) : t('unknown');
-  return count(g.lag);
+  return figure(g.lag, g.unmeasured);
 }
+
+/** Formats the age of a group's oldest unconsumed record. */
+export const timeLagOf = g => figure(g.seconds, g.untimed ?? true, age);
+
+/** Marks the lag of a consumer group, or of one of its partitions, if records were deleted before it read them. */
+export const deletedOf = ({type, deleted}) =>
+  type !== 'share' &&
+  deleted > 0 &&
+  h('small', {class: 'warntext', title: t('lag_deletedhint')}, ' ', h('span', {class: 'unbroken'}, t('lag_deleted', {n: count(deleted)})));
 
 /** Returns whether the diagnosis is that the group has no members. A page then omits its other ways of showing this. */
 export const hasNoMembers = g => g.diagnosis?.kind === 'NO_MEMBERS';
@@ -147,18 +161,19 @@ export function diagnosisOf(g) {
   );
 }
 
-/** Describes a trend, which is a list of [time, lag], in words. */
-export function trendText(trend) {
+/** Describes the trend of a group, which is a list of [time, lag], in words. */
+export function trendText({trend, unmeasured}) {
   return t('lag_change', {
-    first: count(trend[0][1]),
+    first: figure(trend[0][1], unmeasured),
     since: clock(trend[0][0]),
-    last: count(trend.at(-1)[1]),
-    most: count(Math.max(...trend.map(([, lag]) => lag))),
+    last: figure(trend.at(-1)[1], unmeasured),
+    most: figure(Math.max(...trend.map(([, lag]) => lag)), unmeasured),
   });
 }
 
-/** Draws a trend from zero to its maximum. */
-export function trendOf(trend) {
+/** Draws the trend of a group from zero to its maximum. */
+export function trendOf(g) {
+  const {trend} = g;
   if (!(trend?.length > 1)) return '–';
   const since = trend[0][0];
   const span = Math.max(1, trend.at(-1)[0] - since);
@@ -169,7 +184,7 @@ export function trendOf(trend) {
   return svg(
     'svg',
     {class: 'trend', viewBox: '0 0 100 100', preserveAspectRatio: 'none', role: 'img'},
-    svg('title', {}, trendText(trend)),
+    svg('title', {}, trendText(g)),
     svg('polygon', {points: `0,100 ${points} 100,100`}),
     svg('polyline', {points}),
   );

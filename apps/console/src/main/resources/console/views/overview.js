@@ -1,13 +1,14 @@
 // The first page: problems, then throughput, disk usage and lag, the brokers and the latest incidents.
 
 import {h, fill, renew, count, shortName} from '../dom.js';
+import {figure} from '../figures.js';
 import {get} from '../net.js';
 import {t, addWords} from '../words.js';
 import {brokerLink, brokerTable, diskOf, loadBrokers} from './brokers.js';
 import {chartGrid} from './charts.js';
 import {feed} from './events.js';
 import {findingOf, problemsOf, summary} from './health.js';
-import {age, diagnosisOf, lagOf} from './lag.js';
+import {age, deletedOf, diagnosisOf, lagOf} from './lag.js';
 import {reloading} from './listing.js';
 
 addWords({
@@ -104,19 +105,21 @@ export function open(main, {state}) {
     }
   }
 
-  const drawLags = ({groups, total}) => [
-    heading('ov_lag', total > 0 && '#/groups', t('ov_groups', {n: count(total)})),
+  const drawLags = ({groups, total, complete}) => [
+    heading('ov_lag', total > 0 && '#/groups', t('ov_groups', {n: figure(total, !complete)})),
+    !complete && h('p', {class: 'soft'}, t('groupsincomplete')),
     total > 0
       ? pairs(
           groups.map(g => [
             [
               h('a', {href: g.described && '#/groups/' + encodeURIComponent(g.id)}, shortName(g.id)),
               h('small', {}, diagnosisOf(g)),
+              deletedOf(g),
             ],
             h('b', {}, lagOf(g)),
           ]),
         )
-      : h('p', {class: 'soft'}, t(summary(state)[0] === 'bad' ? 'unknown' : 'nogroups')),
+      : complete && h('p', {class: 'soft'}, t('nogroups')),
   ];
 
   const parts = [

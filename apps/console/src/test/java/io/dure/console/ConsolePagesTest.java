@@ -533,7 +533,7 @@ class ConsolePagesTest {
     node.topic("orders", 3, 1); // The member also claims partition 4.
     node.committed = List.of();
 
-    assertThat(get("/api/groups").body()).contains("\"commits\":0,\"unmeasured\":3,\"topics\":1");
+    assertThat(get("/api/groups").body()).contains("\"commits\":0,\"unmeasured\":3,\"untimed\":3");
     assertThat(get("/api/group?group=billing").body())
         .contains("\"lags\":[],\"uncommitted\":{\"total\":3,")
         .contains("{\"topic\":\"orders\",\"partition\":2,\"end\":100,\"member\":\"m-1\"");
@@ -546,7 +546,8 @@ class ConsolePagesTest {
     node.committed = List.of(committed(0, false), committed(1, false));
 
     assertThat(get("/api/groups").body())
-        .contains("\"commits\":2,\"unmeasured\":2,\"topics\":1,\"lag\":10");
+        .contains(
+            "\"commits\":2,\"unmeasured\":2,\"untimed\":2,\"deleted\":0,\"topics\":1,\"lag\":10");
   }
 
   @Test

@@ -76,6 +76,9 @@ public final class FakeAdmin implements ClusterClient {
   /** The end offset of each partition, by topic. A negative value means that it is unavailable. */
   public final Map<String, Long> ends = new ConcurrentHashMap<>();
 
+  /** The start offset of all partitions. */
+  public volatile long start = 10;
+
   /** The number of offset lookups and offset fetches. */
   public final AtomicInteger reads = new AtomicInteger();
 
@@ -249,7 +252,7 @@ public final class FakeAdmin implements ClusterClient {
       long end = ends.getOrDefault(requested.name(), 100L);
       var topic = new ListOffsetsResponseData.ListOffsetsTopicResponse().setName(requested.name());
       for (var each : requested.partitions()) {
-        long found = Math.max(10, each.timestamp() / 1_000);
+        long found = Math.max(start, each.timestamp() / 1_000);
         topic
             .partitions()
             .add(
@@ -258,7 +261,11 @@ public final class FakeAdmin implements ClusterClient {
                     .setErrorCode(
                         (end < 0 ? WireError.NOT_LEADER_OR_FOLLOWER : WireError.NONE).code())
                     .setOffset(
-                        each.timestamp() == ClusterReader.LATEST ? end : found < end ? found : -1));
+                        each.timestamp() == ClusterReader.LATEST
+                            ? end
+                            : found < end || each.timestamp() == ClusterReader.EARLIEST
+                                ? found
+                                : -1));
       }
       response.topics().add(topic);
     }

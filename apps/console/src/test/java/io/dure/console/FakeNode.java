@@ -93,6 +93,7 @@ public final class FakeNode
   public volatile Map<Integer, Long> silentPeersMs = Map.of();
   public volatile List<String> waitsFor = List.of();
   public volatile int unsyncedReplicas;
+  public volatile long usableBytes = 600;
   public volatile long wallMs = 1_000_000;
   public volatile Optional<Long> certificateEndsMs = Optional.empty();
   public final List<String> operations = new CopyOnWriteArrayList<>();
@@ -474,7 +475,7 @@ public final class FakeNode
         List.of(),
         memory().stream().map(NodeStatus.Share::of).toList(),
         Optional.of(wallMs + clocksAheadMs.getOrDefault(node, 0L)),
-        Optional.of(new NodeStatus.Disk("/data", 1_000, 600, false)),
+        Optional.of(new NodeStatus.Disk("/data", 1_000, usableBytes, false)),
         failedReplicas.getOrDefault(node, List.of()),
         Optional.empty(),
         certificateEndsMs.map(endsMs -> endsMs - wallMs),
@@ -573,6 +574,6 @@ public final class FakeNode
 
   @Override
   public Optional<Backlog> backlog(PartitionId partition, long from) {
-    return Optional.of(new Backlog(100, wallMs - 30_000));
+    return Optional.of(new Backlog(100, wallMs - 30_000, admin.start));
   }
 }

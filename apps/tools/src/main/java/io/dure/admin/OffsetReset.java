@@ -23,6 +23,14 @@ public record OffsetReset<P>(
     return distance().map(records -> Math.max(0, records));
   }
 
+  /**
+   * Returns the number of offsets before the new one if there is no committed offset, and otherwise
+   * 0. It is unknown whether the group would have read them, so {@link #skipped} omits them.
+   */
+  public long uncounted() {
+    return previous.isPresent() ? 0 : Math.clamp(offset.orElse(start), start, end) - start;
+  }
+
   /** Returns the number of offsets that the group reads again. */
   public Optional<Long> repeated() {
     return distance().map(records -> Math.max(0, -records));

@@ -270,28 +270,26 @@ public final class Checkup {
     return sorted.size() < 2 || ms >= SLOWER_THAN_OTHERS * sorted.get((sorted.size() - 1) / 2);
   }
 
+  /** Returns whether a disk has so little space that it is reported. */
+  public static boolean lacksSpace(long totalBytes, long usableBytes, boolean low) {
+    return low || usableBytes < DISK_LOW * totalBytes;
+  }
+
   private void disk(Broker broker, Observations.Disk disk) {
-    double free = (double) disk.usableBytes() / disk.totalBytes();
+    if (!lacksSpace(disk.totalBytes(), disk.usableBytes(), disk.low())) {
+      return;
+    }
+    var facts =
+        new HashMap<>(Map.of("broker", String.valueOf(broker.id()), "folder", disk.directory()));
+    disk.largest().ifPresent(it -> facts.put("largest", it));
     if (disk.low()) {
-      add(
-          Code.DISK_LOW,
-          Severity.HIGH,
-          "broker",
-          String.valueOf(broker.id()),
-          "mib",
-          String.valueOf(disk.usableBytes() >> 20),
-          "folder",
-          disk.directory());
-    } else if (free < DISK_LOW) {
-      add(
-          Code.DISK_FULL,
-          free < DISK_FULL ? Severity.HIGH : Severity.MEDIUM,
-          "broker",
-          String.valueOf(broker.id()),
-          "percent",
-          String.valueOf(Math.round(100 * (1 - free))),
-          "folder",
-          disk.directory());
+      facts.put("mib", String.valueOf(disk.usableBytes() >> 20));
+      findings.add(new Finding(Code.DISK_LOW, Severity.HIGH, facts));
+    } else {
+      double free = (double) disk.usableBytes() / disk.totalBytes();
+      facts.put("percent", String.valueOf(Math.round(100 * (1 - free))));
+      findings.add(
+          new Finding(Code.DISK_FULL, free < DISK_FULL ? Severity.HIGH : Severity.MEDIUM, facts));
     }
   }
 

@@ -54,8 +54,9 @@ final class EnglishFindings {
                   + " user password NAME.");
       case METADATA_SILENT ->
           new FindingText(
-              "{address} accepts connections but does not return cluster metadata: {why}.",
-              "The broker may still be starting, may be frozen or overloaded, or may be unable to"
+              "It is unknown whether {address} works. It accepts connections, but has not returned cluster metadata: {why}.",
+              "On a busy machine, repeat the check with --timeout 30s."
+                  + " The broker may still be starting, may be frozen or overloaded, or may be unable to"
                   + " reach a majority. Its log shows what it is waiting for. Connections also wait"
                   + " at the limits max.connections and max.connection.creation.rate.");
       case RIGHTS_MISSING ->
@@ -201,11 +202,11 @@ final class EnglishFindings {
               "Add a broker or disk space, lower the retention of the largest topics, or restart a broker if one is offline. The copies then start automatically.");
       case BROKER_LOSS_LACKS_SPACE ->
           new FindingText(
-              "The loss of {brokers:broker|any of the brokers} {brokers} could not be repaired: up to {size} of replicas would not fit on the other disks.",
+              "The loss of {brokers:broker|any of the brokers} {brokers} could not be repaired: the other disks are too full for up to {count} {count:replica|replicas} ({size}).",
               "Add a broker or disk space, or lower the retention of the largest topics. After such a loss, those partitions would run with one replica less.");
       case RACK_LOSS_LACKS_SPACE ->
           new FindingText(
-              "The loss of a rack ({racks}) could not be repaired: up to {size} of replicas would not fit on the other disks.",
+              "The loss of a rack ({racks}) could not be repaired: the other disks are too full for up to {count} {count:replica|replicas} ({size}).",
               "Add brokers or disk space in the other racks, unless those partitions may run with fewer replicas until the rack returns.");
       case DISK_CANNOT_SHED ->
           new FindingText(
@@ -327,6 +328,14 @@ final class EnglishFindings {
                   + " restart. If this persists, run "
                   + DURE
                   + " broker balance.");
+      case DRAIN_INCOMPLETE ->
+          new FindingText(
+              "Broker {broker} is not drained: it still leads {count} {count:partition|partitions} with no replica on another broker in service ({partitions}).",
+              "Stopping it takes {count:this partition|these partitions} offline. Add or move replicas with "
+                  + DURE
+                  + " topic reassign, return their other brokers to service, or cancel with "
+                  + DURE
+                  + " broker undrain {broker}.");
       case BROKER_EMPTY ->
           new FindingText(
               "Broker {broker} has no replicas.",

@@ -35,6 +35,7 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     NO_CONTROLLER,
     BROKER_AWAY,
     BROKER_UNRESPONSIVE,
+    DRAIN_INCOMPLETE,
     REPLICAS_LOST,
     PARTITION_OFFLINE,
     WRITES_REFUSED,

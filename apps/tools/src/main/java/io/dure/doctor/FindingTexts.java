@@ -24,7 +24,12 @@ public enum FindingTexts {
   private static final Set<String> LISTS = Set.of("brokers", "voters");
 
   public String description(Finding finding) {
-    return fill(text(finding.code()).description(), finding.facts());
+    String description = text(finding.code()).description();
+    // A broker omits this fact if it could not measure its topics, or is of an earlier release.
+    if (finding.facts().containsKey("largest")) {
+      description += this == KOREAN ? " 가장 큰 토픽: {largest}." : " Largest topics: {largest}.";
+    }
+    return fill(description, finding.facts());
   }
 
   public String remedy(Finding finding) {

@@ -50,8 +50,9 @@ final class KoreanFindings {
                   + " user password NAME 명령으로 교체할 수 있습니다.");
       case METADATA_SILENT ->
           new FindingText(
-              "{address}에 연결되지만 클러스터 메타데이터를 반환하지 않습니다: {why}.",
-              "브로커가 아직 시작 중이거나, 멈췄거나, 과부하 상태이거나, 과반수에 연결하지 못했을 수"
+              "{address}의 동작 여부를 알 수 없습니다. 연결은 되지만 클러스터 메타데이터를 반환하지 않았습니다: {why}.",
+              "부하가 큰 머신에서는 --timeout 30s 옵션으로 다시 점검하세요."
+                  + " 브로커가 아직 시작 중이거나, 멈췄거나, 과부하 상태이거나, 과반수에 연결하지 못했을 수"
                   + " 있습니다. 무엇을 기다리는지는 브로커 로그에서 확인하세요. max.connections 또는"
                   + " max.connection.creation.rate 한도에 도달해도 연결이 대기합니다.");
       case RIGHTS_MISSING ->
@@ -173,11 +174,11 @@ final class KoreanFindings {
               "오프라인 브로커를 다시 시작하거나, 브로커나 디스크 공간을 추가하거나, 큰 토픽의 보존 기간을 줄이세요. 그러면 복사가 자동으로 시작됩니다.");
       case BROKER_LOSS_LACKS_SPACE ->
           new FindingText(
-              "브로커 {brokers} 중 하나를 잃으면 복구할 수 없습니다. 최대 {size}의 복제본이 나머지 디스크에 들어가지 않습니다.",
+              "브로커 {brokers} 중 하나를 잃으면 복구할 수 없습니다. 나머지 디스크가 너무 차서 복제본 최대 {count}개({size})를 받을 수 없습니다.",
               "브로커나 디스크 공간을 추가하거나 큰 토픽의 보존 기간을 줄이세요. 브로커를 잃으면 해당 파티션은 복제본이 하나 부족한 채로 동작합니다.");
       case RACK_LOSS_LACKS_SPACE ->
           new FindingText(
-              "랙({racks}) 하나를 잃으면 복구할 수 없습니다. 최대 {size}의 복제본이 나머지 디스크에 들어가지 않습니다.",
+              "랙({racks}) 하나를 잃으면 복구할 수 없습니다. 나머지 디스크가 너무 차서 복제본 최대 {count}개({size})를 받을 수 없습니다.",
               "랙이 돌아올 때까지 복제본이 부족해도 되는 경우가 아니라면 다른 랙에 브로커나 디스크 공간을 추가하세요.");
       case DISK_CANNOT_SHED ->
           new FindingText(
@@ -279,6 +280,14 @@ final class KoreanFindings {
           new FindingText(
               "파티션 {count}개의 리더가 선호 리더가 아닙니다.",
               "재시작 후 몇 초 안에 자동으로 선호 리더로 돌아갑니다. 이 상태가 계속되면 " + DURE + " broker balance 명령을 실행하세요.");
+      case DRAIN_INCOMPLETE ->
+          new FindingText(
+              "{broker}번 브로커의 드레인이 끝나지 않았습니다. 서비스 중인 다른 브로커에 복제본이 없는 파티션 {count}개의 리더를 계속 맡고 있습니다({partitions}).",
+              "이 브로커를 중지하면 해당 파티션이 오프라인이 됩니다. "
+                  + DURE
+                  + " topic reassign 명령으로 복제본을 추가하거나 옮기세요. 복제본이 있는 다른 브로커를 서비스에 복귀시키거나, "
+                  + DURE
+                  + " broker undrain {broker} 명령으로 취소할 수도 있습니다.");
       case BROKER_EMPTY ->
           new FindingText(
               "브로커 {broker}에 복제본이 없습니다.",

@@ -148,8 +148,14 @@ public record Observations(
    * The volume that contains a data directory.
    *
    * @param low whether the broker rejects produce requests for lack of space
+   * @param largest the largest topics on it with their sizes, as text; empty if not measured
    */
-  public record Disk(String directory, long totalBytes, long usableBytes, boolean low) {}
+  public record Disk(
+      String directory, long totalBytes, long usableBytes, boolean low, Optional<String> largest) {
+    public Disk(String directory, long totalBytes, long usableBytes, boolean low) {
+      this(directory, totalBytes, usableBytes, low, Optional.empty());
+    }
+  }
 
   /** The result of connecting to a broker's advertised address as a client. */
   public sealed interface Reachability {

@@ -70,7 +70,8 @@ public final class Procedures {
       case LEADERS_UNEVEN, BROKER_EMPTY -> "docs/operate/balancing.md";
       case UPGRADE_NOT_FINALIZED -> "docs/operate/upgrade.md#finalizing-the-upgrade";
       case ONE_VOTER -> "docs/deploy/cluster.md#metadata-quorum";
-      case MIN_INSYNC_BELOW_MAJORITY -> "docs/deploy/cluster.md#restarting-and-stopping-brokers";
+      case MIN_INSYNC_BELOW_MAJORITY, DRAIN_INCOMPLETE ->
+          "docs/deploy/cluster.md#restarting-and-stopping-brokers";
       case WRITES_ON_ONE_DISK, TWO_REPLICAS, BOTH_REPLICAS_REQUIRED ->
           "docs/deploy/two-replicas.md";
       case RACK_HAS_MAJORITY, RACK_HAS_VOTER_MAJORITY, RACK_MISSING, LEADER_RACK_EMPTY ->

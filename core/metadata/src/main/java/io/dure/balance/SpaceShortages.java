@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * Finds the replicas that fit on no disk, now or after a loss. A replica for which the cluster has
- * no further broker is not among them, because no space would help it.
+ * no further broker or no surviving copy is not among them, because no space would help it.
  */
 final class SpaceShortages {
   private static final int MAX_NAMES = 5;
@@ -114,7 +114,7 @@ final class SpaceShortages {
         }
       }
       int to = roomiest(others, used);
-      if (to < 0) {
+      if (to < 0 || IntStream.of(draft.replicas(p)).allMatch(lost::contains)) {
         continue;
       }
       used.set(to);

@@ -123,8 +123,9 @@ public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
   /**
    * @param end the offset after the last committed record
    * @param oldestMs the timestamp of the first record to be read; -1 if no record remains
+   * @param start the log start offset; 0 before release 0.5.0
    */
-  record Backlog(long end, long oldestMs) {}
+  record Backlog(long end, long oldestMs, @Tag(0) long start) {}
 
   /** Requests the sizes of the node's replicas of these partitions. */
   @Id(207)

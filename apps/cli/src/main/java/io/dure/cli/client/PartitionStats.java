@@ -38,7 +38,7 @@ public record PartitionStats(
   }
 
   /**
-   * Reads the statistics of the partitions that have a leader.
+   * Reads the statistics of partitions. Those without a leader are {@link #UNKNOWN}.
    *
    * @param sinceMs the time from which the records of a topic are recent
    */
@@ -61,6 +61,7 @@ public record PartitionStats(
     Map<Integer, Map<TopicPartition, Long>> sizes =
         sizes(admin, Set.copyOf(leaders.values()), timeoutMs);
     Map<TopicPartition, PartitionStats> stats = new HashMap<>();
+    partitions.forEach(it -> stats.put(it.topicPartition(), UNKNOWN));
     for (Map.Entry<TopicPartition, Integer> each : leaders.entrySet()) {
       TopicPartition partition = each.getKey();
       Optional<Long> end = offset(ends, partition);
@@ -72,6 +73,25 @@ public record PartitionStats(
               Optional.ofNullable(sizes.getOrDefault(each.getValue(), Map.of()).get(partition)),
               offset(since, partition)
                   .flatMap(first -> end.map(last -> first < 0 ? 0 : Math.max(0, last - first)))));
+    }
+    return stats;
+  }
+
+  /** Reads only the start and end offsets, within the client's own timeout. */
+  public static Map<TopicPartition, PartitionStats> ranges(
+      Admin admin, Set<TopicPartition> partitions) throws InterruptedException {
+    ListOffsetsResult starts =
+        admin.listOffsets(
+            partitions.stream().collect(Collectors.toMap(p -> p, _ -> OffsetSpec.earliest())));
+    ListOffsetsResult ends =
+        admin.listOffsets(
+            partitions.stream().collect(Collectors.toMap(p -> p, _ -> OffsetSpec.latest())));
+    Map<TopicPartition, PartitionStats> stats = new HashMap<>();
+    for (TopicPartition it : partitions) {
+      stats.put(
+          it,
+          new PartitionStats(
+              offset(starts, it), offset(ends, it), Optional.empty(), Optional.empty()));
     }
     return stats;
   }

@@ -3,6 +3,7 @@ package io.dure.cli.cluster;
 import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
+import io.dure.admin.Drain;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterView;
 import io.dure.cli.terminal.CommandException;
@@ -11,6 +12,9 @@ import io.dure.cli.terminal.Progress;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.doctor.BalanceCheck;
+import io.dure.doctor.Finding;
+import io.dure.doctor.FindingTexts;
 import io.dure.model.BalanceOutlook;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.BalanceReport.Load;
@@ -42,7 +46,7 @@ import picocli.CommandLine.Parameters;
       BrokerCommand.ListAll.class,
       BalanceCommand.class,
       CanStopCommand.class,
-      BrokerCommand.Drain.class,
+      BrokerCommand.DrainBroker.class,
       BrokerCommand.Undrain.class,
       BrokerCommand.Decommission.class,
       BrokerCommand.Remove.class,
@@ -146,7 +150,10 @@ public final class BrokerCommand {
                                   .outlookOf(id)
                                   .flatMap(BalanceOutlook.Broker::rates)
                                   .map(BalanceOutlook.Rates::sent))),
-                      stateCell(state))));
+                      stateCell(
+                          state.equals("drained") && view.leaderCount(id) > 0
+                              ? "draining"
+                              : state))));
       return rows;
     }
 
@@ -224,16 +231,32 @@ public final class BrokerCommand {
         "Move all leaders off a broker, for example before maintenance.",
         "The broker keeps its replicas but receives no new ones until it is undrained."
       })
-  static final class Drain extends SingleBrokerCommand {
+  static final class DrainBroker extends SingleBrokerCommand {
     @Override
     String run(Admin admin, BalanceReport balance, TerminalOutput terminalOutput) throws Exception {
       BalanceView.updateBrokerList(admin, BalanceView.DRAINED, broker, true);
+      if (!balance.enabled()) {
+        terminalOutput.line(
+            terminalOutput.style(
+                Style.WARN, "warning: no leader moves until " + DURE + " broker balance --resume"));
+      }
       Progress.await(
           terminalOutput,
           () -> {
-            long leads = ClusterView.read(admin, true).leaderCount(broker);
+            Drain drain =
+                state(
+                    ClusterView.read(admin, true),
+                    BalanceView.read(cluster.connection().dureAdmin()));
+            if (drain.leads() > 0 && drain.leads() == drain.stranded().size()) {
+              Finding finding = BalanceCheck.stranded(broker, drain, _ -> true);
+              throw new CommandException(
+                  FindingTexts.ENGLISH.description(finding)
+                      + "\n"
+                      + FindingTexts.ENGLISH.remedy(finding));
+            }
             return new Progress.Step(
-                leads, "broker " + broker + " leads " + Plural.count(leads, "partition"));
+                drain.leads(),
+                "broker " + broker + " leads " + Plural.count(drain.leads(), "partition"));
           });
       terminalOutput.line(
           terminalOutput.style(Style.GOOD, "broker " + broker + " is drained")
@@ -243,6 +266,15 @@ public final class BrokerCommand {
               + broker
               + " returns it to service");
       return "drained";
+    }
+
+    private Drain state(ClusterView view, BalanceReport balance) {
+      List<Drain.Led> led =
+          view.topics().stream()
+              .filter(it -> it.leader().equals(Optional.of(broker)))
+              .map(it -> new Drain.Led(it.topic(), it.index(), it.replicas()))
+              .toList();
+      return Drain.of(broker, led, id -> "open".equals(balance.brokers().get(id)));
     }
   }
 

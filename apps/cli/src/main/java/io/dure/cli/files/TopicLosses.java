@@ -147,12 +147,13 @@ final class TopicLosses {
   private void addReaders(Map<String, Long> lost, Map<TopicPartition, Long> ends)
       throws InterruptedException {
     int timeoutMs = state.cluster.timeoutMs;
-    var stats = new HashMap<TopicPartition, PartitionStats>();
-    ends.forEach((partition, end) ->
-        stats.put(
-            partition,
-            new PartitionStats(
-                Optional.empty(), Optional.of(end), Optional.empty(), Optional.empty())));
+    var stats = PartitionStats.ranges(state.admin, ends.keySet());
+    stats.replaceAll((partition, it) ->
+        new PartitionStats(
+            it.start(),
+            Optional.ofNullable(ends.get(partition)),
+            Optional.empty(),
+            Optional.empty()));
     Collection<GroupListing> listed = TopicGroups.list(state.admin, timeoutMs);
     TopicGroups groups = TopicGroups.read(state.admin, listed, stats, timeoutMs);
     TopicGroups queues = TopicGroups.readQueues(state.admin, listed, timeoutMs);

@@ -2,6 +2,7 @@ package io.dure.cli.group;
 
 import static io.dure.text.ProgramName.DURE;
 
+import io.dure.admin.Total;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.DeletionResult;
 import io.dure.cli.client.DescribedGroup;
@@ -20,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -50,8 +50,12 @@ import picocli.CommandLine.Parameters;
 public final class GroupCommand {
   private GroupCommand() {}
 
-  private static String text(OptionalLong value) {
-    return value.isPresent() ? String.valueOf(value.getAsLong()) : "-";
+  private static String deleted(long records) {
+    return records == 0 ? "" : " (" + records + " deleted unread)";
+  }
+
+  private static Cell lagCell(String text, long lag) {
+    return new Cell(text, lag == 0 ? Style.PLAIN : Style.WARN);
   }
 
   @Command(
@@ -75,7 +79,7 @@ public final class GroupCommand {
           terminalOutput.table(
               List.of("GROUP", "STATE", "TYPE", "MEMBERS", "PARTITIONS", "LAG"), rows(groups));
           var partial =
-              groups.stream().filter(GroupView::hasPartialLag).map(GroupView::id).toList();
+              groups.stream().filter(it -> !it.lag().isExact()).map(GroupView::id).toList();
           if (!partial.isEmpty()) {
             TerminalOutput.standardError()
                 .line(
@@ -123,8 +127,9 @@ public final class GroupCommand {
                 Cell.of(group.type()),
                 Cell.of(group.members()),
                 Cell.of(group.partitionStates().size()),
-                new Cell(
-                    text(group.lag()), group.lag().orElse(0) == 0 ? Style.PLAIN : Style.WARN)));
+                lagCell(
+                    group.lag().text() + deleted(group.deleted()),
+                    group.lag().known() + group.deleted())));
       }
       return rows;
     }
@@ -162,7 +167,8 @@ public final class GroupCommand {
         }
         for (GroupView group : groups) {
           TimeLags timeLags = TimeLags.read(cluster, group);
-          long unknown = group.unmeasured();
+          long unknown = group.lag().unknownParts();
+          Total timeLag = timeLags.max(group);
           terminalOutput.line(
               terminalOutput.style(Style.BOLD, "group " + group.id())
                   + "  "
@@ -170,15 +176,18 @@ public final class GroupCommand {
                   + "  "
                   + group.members()
                   + (group.members() == 1 ? " member" : " members")
-                  + (group.hasPartialLag() ? "  lag at least " : "  lag ")
-                  + text(group.lag())
+                  + "  lag "
+                  + group.lag().text()
                   + (unknown == 0
                       ? ""
-                      : " (unknown for " + Plural.count(unknown, "partition") + ")")
-                  + timeLags
-                      .max(group)
-                      .map(ms -> "  time lag " + Units.formatDuration(ms))
-                      .orElse(""));
+                      : " (%sfor %s)"
+                          .formatted(
+                              group.lag().known() > 0 ? "unknown " : "",
+                              Plural.count(unknown, "partition")))
+                  + deleted(group.deleted())
+                  + (timeLag.atLeast().isPresent() && !group.partitionStates().isEmpty()
+                      ? "  time lag " + timeLag.text(Units::formatDuration)
+                      : ""));
           if (!group.partitionStates().isEmpty()) {
             terminalOutput.table(
                 List.of(
@@ -196,13 +205,15 @@ public final class GroupCommand {
     private static List<List<Cell>> rows(GroupView group, TimeLags timeLags) {
       var rows = new ArrayList<List<Cell>>();
       for (GroupView.PartitionState share : group.partitionStates()) {
-        OptionalLong lag = share.lag();
+        Optional<Long> lag = share.lag();
         rows.add(
             List.of(
                 new Cell(share.partition().toString(), Style.NAME),
-                Cell.of(text(share.committed())),
-                Cell.of(text(share.end())),
-                new Cell(text(lag), lag.orElse(0) == 0 ? Style.PLAIN : Style.WARN),
+                Cell.of(share.committed()),
+                Cell.of(share.end()),
+                lagCell(
+                    Cell.of(lag).text() + deleted(share.deleted()),
+                    lag.orElse(0L) + share.deleted()),
                 share
                     .reader()
                     .map(r -> Cell.of(r.clientId()))

@@ -44,20 +44,25 @@ record GroupDiagnosis(
             new LagDiagnosis.Lag(
                 at.topic(),
                 at.partition(),
-                it.lag().orElse(-1),
+                it.lag().orElse(-1L),
                 it.reader().isPresent(),
-                waitingMs.getOrDefault(List.<Object>of(at, it.committed().getAsLong()), 0L),
+                waitingMs.getOrDefault(List.<Object>of(at, it.committed().get()), 0L),
                 timeLags.of(at).orElse(-1L)));
       }
     }
     var trend = new ArrayList<>(history.trend());
     if (!trend.isEmpty() && lags.stream().allMatch(it -> it.records() >= 0)) {
-      trend.add(new LagPoint(trend.getLast().atMs(), group.lag().orElse(0)));
+      trend.add(new LagPoint(trend.getLast().atMs(), group.lag().known()));
     }
     boolean isShuttingDown = group.streams().filter(it -> !it.shutdowns().isEmpty()).isPresent();
     var facts =
         new LagDiagnosis.Facts(
-            group.state(), group.members() > 0, isShuttingDown, lags, group.unmeasured(), trend);
+            group.state(),
+            group.members() > 0,
+            isShuttingDown,
+            lags,
+            group.lag().unknownParts(),
+            trend);
     return new GroupDiagnosis(
         facts.diagnosis().kind(),
         facts.diagnosis().partitions().stream()

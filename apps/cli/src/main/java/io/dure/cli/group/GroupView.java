@@ -3,9 +3,12 @@ package io.dure.cli.group;
 import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
+import io.dure.admin.PartitionLag;
+import io.dure.admin.Total;
 import io.dure.cli.client.DescribedGroup;
 import io.dure.cli.client.DescribedGroup.Member;
 import io.dure.cli.client.OptionalDetails;
+import io.dure.cli.client.PartitionStats;
 import io.dure.cli.client.Topics;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.CommandWords;
@@ -19,15 +22,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
-import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaFuture;
@@ -50,19 +49,24 @@ record GroupView(
    * or may have records in a topic for which the group has offsets.
    *
    * @param committed the next offset to read; empty before the first commit
+   * @param start the log start offset; empty like {@code end}
    * @param end the offset after the last readable record (exclusive); empty if the partition has no
    *     leader or its topic was deleted
    */
   record PartitionState(
-      TopicPartition partition, OptionalLong committed, OptionalLong end, Optional<Member> reader) {
-    /** Returns the lag in records, if known. A partition that has never had a record has none. */
-    OptionalLong lag() {
-      if (end.orElse(-1) == 0) {
-        return OptionalLong.of(0);
-      }
-      return committed.isPresent() && end.isPresent()
-          ? OptionalLong.of(Math.max(0, end.getAsLong() - committed.getAsLong()))
-          : OptionalLong.empty();
+      TopicPartition partition,
+      Optional<Long> committed,
+      Optional<Long> start,
+      Optional<Long> end,
+      Optional<Member> reader) {
+    /** Returns the lag in records, if known. */
+    Optional<Long> lag() {
+      return PartitionLag.of(committed, start, end).map(PartitionLag::records);
+    }
+
+    /** Returns the number of records that are known to have been deleted unread. */
+    long deleted() {
+      return PartitionLag.of(committed, start, end).map(PartitionLag::deleted).orElse(0L);
     }
   }
 
@@ -71,26 +75,13 @@ record GroupView(
     return host.startsWith("/") ? host.substring(1) : host;
   }
 
-  /**
-   * Returns the sum of the known lags, or empty if some are unknown and no committed offset has
-   * one.
-   */
-  OptionalLong lag() {
-    return unmeasured() > 0
-            && partitionStates.stream()
-                .noneMatch(it -> it.committed().isPresent() && it.lag().isPresent())
-        ? OptionalLong.empty()
-        : OptionalLong.of(partitionStates.stream().mapToLong(it -> it.lag().orElse(0)).sum());
+  /** Returns the sum of the lags, whose unknown parts are partitions. */
+  Total lag() {
+    return Total.of(partitionStates.stream().map(PartitionState::lag));
   }
 
-  /** Returns the number of partitions whose lag is unknown. */
-  long unmeasured() {
-    return partitionStates.stream().filter(it -> it.lag().isEmpty()).count();
-  }
-
-  /** Returns whether {@link #lag} is only a lower bound. */
-  boolean hasPartialLag() {
-    return unmeasured() > 0 && lag().isPresent();
+  long deleted() {
+    return partitionStates.stream().mapToLong(PartitionState::deleted).sum();
   }
 
   static List<String> names(Admin admin) throws ExecutionException, InterruptedException {
@@ -141,9 +132,11 @@ record GroupView(
           .ifPresent(it -> topics.put(it.name(), Topics.partitions(it, List.of())));
     }
     topics.values().forEach(all::addAll);
-    Map<TopicPartition, Long> ends = ends(admin, all);
+    // Without this, the requests for the partitions of a deleted topic would time out.
+    all.removeIf(it -> !topics.containsKey(it.topic()));
+    Map<TopicPartition, PartitionStats> ranges = PartitionStats.ranges(admin, all);
     return groups.stream()
-        .map(group -> of(group, committed.getOrDefault(group.id(), Map.of()), topics, ends))
+        .map(group -> of(group, committed.getOrDefault(group.id(), Map.of()), topics, ranges))
         .toList();
   }
 
@@ -173,7 +166,7 @@ record GroupView(
       DescribedGroup group,
       Map<TopicPartition, OffsetAndMetadata> committed,
       Map<String, List<TopicPartition>> topics,
-      Map<TopicPartition, Long> ends) {
+      Map<TopicPartition, PartitionStats> ranges) {
     Map<TopicPartition, Member> readers = new HashMap<>();
     group.members().forEach(member -> member.partitions().forEach(p -> readers.put(p, member)));
     Map<TopicPartition, PartitionState> partitionStates = new TreeMap<>(PARTITION_ORDER);
@@ -187,17 +180,18 @@ record GroupView(
     });
     consumed.stream()
         .flatMap(topic -> topics.getOrDefault(topic, List.of()).stream())
-        .filter(it -> ends.getOrDefault(it, -1L) != 0)
+        .filter(it -> ranges.getOrDefault(it, PartitionStats.UNKNOWN).end().orElse(-1L) != 0)
         .forEach(known::add);
     for (TopicPartition partition : known) {
       OffsetAndMetadata offset = committed.get(partition);
-      Long end = ends.get(partition);
+      PartitionStats range = ranges.getOrDefault(partition, PartitionStats.UNKNOWN);
       partitionStates.put(
           partition,
           new PartitionState(
               partition,
-              offset == null ? OptionalLong.empty() : OptionalLong.of(offset.offset()),
-              end == null ? OptionalLong.empty() : OptionalLong.of(end),
+              Optional.ofNullable(offset).map(OffsetAndMetadata::offset),
+              range.start(),
+              range.end(),
               Optional.ofNullable(readers.get(partition))));
     }
     return new GroupView(
@@ -210,31 +204,18 @@ record GroupView(
   }
 
   /**
-   * Returns the end offsets of the partitions. Leaderless partitions and partitions of deleted
-   * topics are omitted.
+   * The JSON fields that {@code list} and {@code describe} have in common.
+   *
+   * @param unmeasured the number of partitions that the lag omits
    */
-  static Map<TopicPartition, Long> ends(Admin admin, Set<TopicPartition> partitions)
-      throws ExecutionException, InterruptedException {
-    Set<String> existing = admin.listTopics().names().get();
-    Map<TopicPartition, OffsetSpec> wanted =
-        partitions.stream()
-            .filter(p -> existing.contains(p.topic()))
-            .collect(Collectors.toMap(p -> p, _ -> OffsetSpec.latest()));
-    var result = admin.listOffsets(wanted);
-    Map<TopicPartition, Long> ends = new HashMap<>();
-    for (TopicPartition partition : wanted.keySet()) {
-      try {
-        ListOffsetsResultInfo info = result.partitionResult(partition).get();
-        ends.put(partition, info.offset());
-      } catch (ExecutionException leaderless) {
-        // Shown as unknown.
-      }
-    }
-    return ends;
-  }
-
-  /** The JSON fields that {@code list} and {@code describe} have in common. */
-  record Summary(String id, String state, String type, int members, OptionalLong lag) {}
+  record Summary(
+      String id,
+      String state,
+      String type,
+      int members,
+      Optional<Long> lag,
+      long unmeasured,
+      long deleted) {}
 
   record Details(
       @Inline Summary summary,
@@ -244,12 +225,12 @@ record GroupView(
       Optional<StreamsView> streams) {}
 
   Summary summary() {
-    return new Summary(id, state, type, members, lag());
+    return new Summary(id, state, type, members, lag().atLeast(), lag().unknownParts(), deleted());
   }
 
   Details details(TimeLags timeLags, GroupDiagnosis diagnosis) {
     var partitions = partitionStates.stream().map(it -> partitionMap(it, timeLags)).toList();
-    return new Details(summary(), partitions, timeLags.max(this), diagnosis, streams);
+    return new Details(summary(), partitions, timeLags.max(this).atLeast(), diagnosis, streams);
   }
 
   private static Map<String, Object> partitionMap(PartitionState share, TimeLags timeLags) {
@@ -259,6 +240,7 @@ record GroupView(
         "committed", share.committed(),
         "end", share.end(),
         "lag", share.lag(),
+        "deleted", share.deleted(),
         "member", share.reader().map(Member::memberId),
         "client", share.reader().map(Member::clientId),
         "host", share.reader().map(Member::host),

@@ -1,5 +1,6 @@
 package io.dure.cli.group;
 
+import io.dure.admin.Total;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.OptionalDetails;
 import java.time.Duration;
@@ -34,20 +35,19 @@ record TimeLags(Map<TopicPartition, Long> ageMs) {
     return Optional.ofNullable(ageMs.get(partition));
   }
 
-  /** Returns the largest time lag, or empty if it is unknown for any partition that has lag. */
-  Optional<Long> max(GroupView group) {
-    boolean isComplete =
-        group.partitionStates().stream()
-            .allMatch(it -> it.lag().isEmpty() || ageMs.containsKey(it.partition()));
-    return isComplete ? ageMs.values().stream().max(Long::compare) : Optional.empty();
+  /** Returns the largest time lag, which is a lower bound if that of a partition is unknown. */
+  Total max(GroupView group) {
+    return new Total(
+        ageMs.values().stream().max(Long::compare).orElse(0L),
+        group.partitionStates().size() - ageMs.size());
   }
 
   static TimeLags read(ClusterOptions cluster, GroupView group) {
     Map<TopicPartition, Long> ageMs = new HashMap<>();
     Map<TopicPartition, Long> behind = new HashMap<>();
     for (GroupView.PartitionState state : group.partitionStates()) {
-      if (state.lag().orElse(0) > 0) {
-        behind.put(state.partition(), state.committed().getAsLong());
+      if (state.lag().orElse(0L) > 0) {
+        behind.put(state.partition(), state.committed().orElseThrow() + state.deleted());
       } else if (state.lag().isPresent()) {
         ageMs.put(state.partition(), 0L);
       }

@@ -203,7 +203,7 @@ public final class TransactionCommand {
       String topic, int partition, Optional<Long> firstOffset, List<String> blockedGroups) {
     static Partition of(TopicPartition at, Optional<Long> first, List<GroupView> groups) {
       Predicate<GroupView.PartitionState> waits =
-          it -> it.partition().equals(at) && it.committed().orElse(0) <= first.orElse(-1L);
+          it -> it.partition().equals(at) && it.committed().orElse(0L) <= first.orElse(-1L);
       var blocked = groups.stream().filter(it -> it.partitionStates().stream().anyMatch(waits));
       return new Partition(at.topic(), at.partition(), first, blocked.map(GroupView::id).toList());
     }

@@ -239,10 +239,10 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
               .collect(Collectors.joining(" ", "  settings ", "")));
     }
     for (TopicGroups.Group group : topic.groups()) {
-      output.line("  group " + group.id() + "  lag " + TopicView.text(group.lag()));
+      output.line("  group " + group.id() + "  lag " + group.lagText());
     }
     for (TopicGroups.Group queue : topic.queues()) {
-      output.line("  queue " + queue.id() + "  lag " + TopicView.text(queue.lag()));
+      output.line("  queue " + queue.id() + "  lag " + queue.lagText());
     }
   }
 

@@ -1,17 +1,24 @@
 package io.dure.cli.topic;
 
+import static io.dure.text.Json.object;
+
+import io.dure.admin.PartitionLag;
+import io.dure.admin.Total;
 import io.dure.cli.client.DescribedGroup;
 import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.PartitionStats;
 import io.dure.cli.terminal.TerminalOutput;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
@@ -19,6 +26,7 @@ import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 
@@ -28,19 +36,32 @@ import org.apache.kafka.common.TopicPartition;
  */
 public final class TopicGroups {
   /**
-   * @param lag the sum over the partitions with known offsets; empty if there are none
+   * @param total the lag, whose unknown parts are partitions
+   * @param deleted the records that were deleted before a consumer group read them
    */
-  public record Group(String id, Optional<Long> lag) {}
+  public record Group(String id, Total total, long deleted) {
+    /** Returns the lag or its lower bound. */
+    public Optional<Long> lag() {
+      return total.atLeast();
+    }
 
-  /** The lag by topic and group. */
-  private final Map<String, SortedMap<String, Optional<Long>>> lags = new HashMap<>();
+    public String lagText() {
+      return total.text() + (deleted == 0 ? "" : " (" + deleted + " deleted unread)");
+    }
 
-  public List<Group> of(String topic) {
-    return lags.getOrDefault(topic, new TreeMap<>()).entrySet().stream()
-        .map(each -> new Group(each.getKey(), each.getValue()))
-        .toList();
+    public Map<String, Object> asMap() {
+      return object("id", id, "lag", lag(), "unmeasured", total.unknownParts());
+    }
   }
 
+  /** The groups by topic and ID. */
+  private final Map<String, SortedMap<String, Group>> lags = new HashMap<>();
+
+  public List<Group> of(String topic) {
+    return List.copyOf(lags.getOrDefault(topic, new TreeMap<>()).values());
+  }
+
+  /** Measures the groups on the partitions in {@code stats}. */
   public static TopicGroups read(
       Admin admin,
       Collection<GroupListing> listed,
@@ -57,20 +78,33 @@ public final class TopicGroups {
             ids.stream()
                 .collect(Collectors.toMap(id -> id, _ -> new ListConsumerGroupOffsetsSpec())),
             new ListConsumerGroupOffsetsOptions().timeoutMs(timeoutMs));
-    for (DescribedGroup group : DescribedGroup.read(admin, ids, timeoutMs).found().values()) {
-      group.members().stream()
-          .flatMap(member -> member.partitions().stream())
-          .forEach(partition -> groups.add(partition, group.id(), Optional.empty()));
-    }
+    Map<String, DescribedGroup> described = DescribedGroup.read(admin, ids, timeoutMs).found();
+    Map<String, List<TopicPartition>> byTopic =
+        stats.keySet().stream().collect(Collectors.groupingBy(TopicPartition::topic));
     for (String id : ids) {
-      OptionalDetails.await(committed.partitionsToOffsetAndMetadata(id))
-          .orElse(Map.of())
-          .forEach((partition, offset) -> {
-            if (offset != null) {
-              Optional<Long> end = stats.getOrDefault(partition, PartitionStats.UNKNOWN).end();
-              groups.add(partition, id, end.map(it -> Math.max(0, it - offset.offset())));
-            }
-          });
+      Map<TopicPartition, OffsetAndMetadata> offsets =
+          OptionalDetails.await(committed.partitionsToOffsetAndMetadata(id)).orElse(Map.of());
+      Set<String> topics = new HashSet<>();
+      offsets.keySet().stream()
+          .filter(it -> offsets.get(it) != null)
+          .forEach(it -> topics.add(it.topic()));
+      Stream.ofNullable(described.get(id))
+          .flatMap(group -> group.members().stream())
+          .flatMap(member -> member.partitions().stream())
+          .forEach(it -> topics.add(it.topic()));
+      for (String topic : topics) {
+        for (TopicPartition partition : byTopic.getOrDefault(topic, List.of())) {
+          PartitionStats range = stats.getOrDefault(partition, PartitionStats.UNKNOWN);
+          Optional<Long> offset =
+              Optional.ofNullable(offsets.get(partition)).map(OffsetAndMetadata::offset);
+          Optional<PartitionLag> lag = PartitionLag.of(offset, range.start(), range.end());
+          groups.add(
+              partition,
+              id,
+              lag.map(PartitionLag::records),
+              lag.map(PartitionLag::deleted).orElse(0L));
+        }
+      }
     }
     return groups;
   }
@@ -96,16 +130,19 @@ public final class TopicGroups {
           .orElse(Map.of())
           .forEach((partition, offset) -> {
             if (offset != null) {
-              queues.add(partition, id, offset.lag());
+              queues.add(partition, id, offset.lag(), 0);
             }
           });
     }
     return queues;
   }
 
-  private void add(TopicPartition partition, String group, Optional<Long> lag) {
+  private void add(TopicPartition partition, String group, Optional<Long> lag, long deleted) {
     lags.computeIfAbsent(partition.topic(), _ -> new TreeMap<>())
-        .merge(group, lag, (sum, more) -> more.map(it -> it + sum.orElse(0L)).or(() -> sum));
+        .merge(
+            group,
+            new Group(group, Total.of(lag), deleted),
+            (a, b) -> new Group(group, a.total().plus(b.total()), a.deleted() + b.deleted()));
   }
 
   /** Lists the groups of all types, with a warning if some may be missing. */

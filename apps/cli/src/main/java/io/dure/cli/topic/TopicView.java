@@ -92,8 +92,8 @@ record TopicView(
         "records", total(PartitionStats::records),
         "bytes", total(PartitionStats::bytes),
         "recordsPerSecond", perSecond(total(PartitionStats::recent)),
-        "groups", groups.stream().map(it -> object("id", it.id(), "lag", it.lag())).toList(),
-        "queues", queues.stream().map(it -> object("id", it.id(), "lag", it.lag())).toList());
+        "groups", groups.stream().map(TopicGroups.Group::asMap).toList(),
+        "queues", queues.stream().map(TopicGroups.Group::asMap).toList());
   }
 
   /** Converts a count in the rate window to a rate, rounded to two decimal places. */

@@ -4,18 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 class GroupViewTest {
   @Test
   void lagIsUnknownWithoutCommittedOffsets() {
-    assertThat(group(partitionState(OptionalLong.empty())).lag()).isEmpty();
+    assertThat(group(partitionState(Optional.empty())).lag().text()).isEqualTo("unknown");
     assertThat(
-            group(partitionState(OptionalLong.empty()), partitionState(OptionalLong.of(40))).lag())
-        .hasValue(60);
-    assertThat(group().lag()).hasValue(0);
+            group(partitionState(Optional.empty()), partitionState(Optional.of(40L))).lag().text())
+        .isEqualTo("at least 60");
+    assertThat(group().lag().text()).isEqualTo("0");
   }
 
   @Test
@@ -23,21 +22,26 @@ class GroupViewTest {
     var empty =
         new GroupView.PartitionState(
             new TopicPartition("orders", 1),
-            OptionalLong.empty(),
-            OptionalLong.of(0),
+            Optional.empty(),
+            Optional.of(0L),
+            Optional.of(0L),
             Optional.empty());
 
-    assertThat(empty.lag()).hasValue(0);
-    assertThat(group(empty).lag()).hasValue(0);
-    assertThat(group(empty, partitionState(OptionalLong.empty())).lag()).isEmpty();
+    assertThat(empty.lag()).contains(0L);
+    assertThat(group(empty).lag().text()).isEqualTo("0");
+    assertThat(group(empty, partitionState(Optional.empty())).lag().text()).isEqualTo("unknown");
   }
 
   private static GroupView group(GroupView.PartitionState... partitions) {
     return new GroupView("billing", "Stable", "Consumer", 1, List.of(partitions), Optional.empty());
   }
 
-  private static GroupView.PartitionState partitionState(OptionalLong committed) {
+  private static GroupView.PartitionState partitionState(Optional<Long> committed) {
     return new GroupView.PartitionState(
-        new TopicPartition("orders", 0), committed, OptionalLong.of(100), Optional.empty());
+        new TopicPartition("orders", 0),
+        committed,
+        Optional.of(10L),
+        Optional.of(100L),
+        Optional.empty());
   }
 }

@@ -40,6 +40,7 @@ public final class Api implements Page {
     this.routes =
         new Routes(
             visible,
+            nodeView::image,
             new ClusterReader(visible, client),
             events,
             lag,

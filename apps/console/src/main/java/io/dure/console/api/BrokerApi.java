@@ -2,6 +2,7 @@ package io.dure.console.api;
 
 import static io.dure.console.node.ClusterClient.RESPONSE_TIMEOUT_MS;
 
+import io.dure.admin.Drain;
 import io.dure.base.NodeId;
 import io.dure.config.BalanceKeys;
 import io.dure.config.Scope;
@@ -9,6 +10,7 @@ import io.dure.console.access.UserPermissions;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.ClusterClient.Rejected;
 import io.dure.console.node.ClusterReader;
+import io.dure.console.node.Drains;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
 import io.dure.doctor.BalanceCheck;
@@ -27,13 +29,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 
 /** Describes the brokers, and takes them out of service. */
 record BrokerApi(
-    NodeView nodeView, ClusterReader reader, UserPermissions permissions, boolean mayWrite) {
+    NodeView nodeView,
+    Supplier<ClusterImage> wholeImage,
+    ClusterReader reader,
+    UserPermissions permissions,
+    boolean mayWrite) {
+
+  /** A {@link Drain}. It also counts the partitions of hidden topics, but does not name them. */
+  private record DrainState(int leads, int stranded, String partitions) {}
 
   /**
    * Returns what the pulse lacks. Values that a broker or the controller did not report are
@@ -46,8 +56,10 @@ record BrokerApi(
         Optional<String> version,
         Optional<NodeStatus.Disk> disk,
         Optional<BalanceReport.Load> load,
-        Optional<BalanceOutlook.Rates> rates) {}
-    ClusterImage image = nodeView.image();
+        Optional<BalanceOutlook.Rates> rates,
+        DrainState drain) {}
+    ClusterImage image = wholeImage.get();
+    var drains = new Drains(image);
     Map<NodeId, NodeStatus> statuses = PeerConsoles.all(nodeView, DescribeNode::new);
     Optional<BalanceReport> balance =
         nodeView.quorum().flatMap(NodeView.Quorum::leader).flatMap(_ -> reader.balance());
@@ -55,6 +67,7 @@ record BrokerApi(
     for (BrokerImage broker : image.brokers()) {
       NodeId node = broker.node();
       Optional<NodeStatus> status = Optional.ofNullable(statuses.get(node));
+      Drain drain = drains.of(node);
       rows.add(
           new Row(
               node.value(),
@@ -64,18 +77,26 @@ record BrokerApi(
               balance.map(it -> it.loads().get(node.value())),
               balance
                   .flatMap(it -> it.outlookOf(node.value()))
-                  .flatMap(BalanceOutlook.Broker::rates)));
+                  .flatMap(BalanceOutlook.Broker::rates),
+              new DrainState(
+                  drain.leads(), drain.stranded().size(), drain.names(permissions::showsTopic))));
     }
     boolean mayAlter =
         mayWrite
             && permissions.showsOnCluster(AclOperation.ALTER_CONFIGS)
             && permissions.showsOnCluster(AclOperation.ALTER);
     boolean maySeeSettings = permissions.showsOnCluster(AclOperation.DESCRIBE_CONFIGS);
-    record Result(boolean mayAlter, boolean maySeeSettings, List<Row> brokers, List<?> findings) {}
+    record Result(
+        boolean mayAlter,
+        boolean maySeeSettings,
+        Optional<Boolean> balancing,
+        List<Row> brokers,
+        List<?> findings) {}
     return Response.of(
         new Result(
             mayAlter,
             maySeeSettings,
+            balance.map(BalanceReport::enabled),
             rows,
             FindingsApi.texts(
                 BalanceCheck.of(balance.map(BalanceReport::outlook), permissions::showsTopic))));

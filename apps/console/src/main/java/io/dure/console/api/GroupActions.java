@@ -45,7 +45,17 @@ record GroupActions(NodeView nodeView, ClusterReader reader, GroupLag lag, Visib
       @Inline TopicPartition partition,
       Optional<Long> offset,
       Optional<Long> previous,
-      Optional<Long> distance) {}
+      Optional<Long> distance,
+      Optional<Long> uncounted) {
+    Row(OffsetReset<TopicPartition> it) {
+      this(
+          it.partition(),
+          it.offset(),
+          it.previous(),
+          it.distance(),
+          Optional.of(it.uncounted()).filter(n -> n > 0));
+    }
+  }
 
   /** Returns the old and new offsets of a reset without committing them. */
   Response preview(Query query) {
@@ -103,14 +113,10 @@ record GroupActions(NodeView nodeView, ClusterReader reader, GroupLag lag, Visib
     return new JsonWriter()
         .begin()
         .put("total", resets.size())
+        .put("uncounted", resets.stream().mapToLong(OffsetReset::uncounted).sum())
         .put("skipped", resets.stream().mapToLong(it -> it.skipped().orElse(0L)).sum())
         .put("repeated", resets.stream().mapToLong(it -> it.repeated().orElse(0L)).sum())
-        .put(
-            "partitions",
-            resets.stream()
-                .limit(MAX_PREVIEW_ROWS)
-                .map(it -> new Row(it.partition(), it.offset(), it.previous(), it.distance()))
-                .toList());
+        .put("partitions", resets.stream().limit(MAX_PREVIEW_ROWS).map(Row::new).toList());
   }
 
   /** Reverts a reset, unless the group has committed other offsets since. */

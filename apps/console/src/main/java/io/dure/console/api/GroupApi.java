@@ -47,8 +47,11 @@ record GroupApi(NodeView nodeView, GroupLag lag, UserPermissions permissions, bo
         .put("type", group.type())
         .put("state", group.state())
         .put("coordinator", group.coordinator().value());
-    progress.ifPresent(
-        known -> json.put("commits", lags.size()).put("unmeasured", known.unmeasured()));
+    progress.ifPresent(known ->
+        json.put("commits", lags.size())
+            .put("unmeasured", known.unmeasured())
+            .put("untimed", known.untimed())
+            .put("deleted", known.deleted()));
     json.put("topics", progress.map(known -> known.topics().size()).orElse(0))
         .put("lag", progress.map(GroupProgress::records).orElse(0L))
         .put("seconds", lags.stream().mapToDouble(GroupLag.Lag::seconds).max().orElse(0));
@@ -123,6 +126,7 @@ record GroupApi(NodeView nodeView, GroupLag lag, UserPermissions permissions, bo
         long committed,
         long end,
         long lag,
+        long deleted,
         double seconds,
         @Inline Owner owner) {}
     return new Row(
@@ -131,6 +135,7 @@ record GroupApi(NodeView nodeView, GroupLag lag, UserPermissions permissions, bo
         it.committed(),
         it.end(),
         it.records(),
+        it.deleted(),
         it.seconds(),
         Owner.of(progress, it.topic(), it.partition()));
   }

@@ -24,10 +24,12 @@ import io.dure.console.security.UserApi;
 import io.dure.http.Page;
 import io.dure.http.Query;
 import io.dure.http.Response;
+import io.dure.metadata.ClusterImage;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * The table of all routes under {@code /api}, for one user. A GET handler has only views and
@@ -49,10 +51,12 @@ final class Routes {
 
   /**
    * @param node the node as the user sees it
+   * @param wholeImage also has the topics that the user may not see
    * @param reader reads with the user's permissions
    */
   Routes(
       NodeView node,
+      Supplier<ClusterImage> wholeImage,
       ClusterReader reader,
       Events events,
       GroupLag lag,
@@ -78,7 +82,7 @@ final class Routes {
     get("mirrors", DESCRIBE, _ -> mirrors.list());
     get("mirror", DESCRIBE, mirrors::one);
 
-    var brokers = new BrokerApi(node, reader, permissions, mayWrite);
+    var brokers = new BrokerApi(node, wholeImage, reader, permissions, mayWrite);
     get("brokers", DESCRIBE, brokers::list);
     get("broker/settings", brokers::settings);
     post("broker/drain", brokers::drain);

@@ -404,6 +404,11 @@ public final class MetricsPage implements Page {
             "dure_group_lag_seconds",
             "Age of a group's oldest unconsumed record, reported by its coordinator",
             "group");
+    var deleted =
+        page.labelled(
+            "dure_group_deleted_records",
+            "Records after a group's committed offsets that have been deleted, and are not in its lag",
+            "group");
     var byTopic = new TopicLags();
     long untilMs = nodeView.wallMs() + GROUP_LAG_TIMEOUT_MS;
     for (GroupReader.Group group :
@@ -418,11 +423,12 @@ public final class MetricsPage implements Page {
       } catch (ClusterClient.Rejected e) {
         continue; // the coordinator has moved, or the group was deleted
       }
-      List<GroupLag.Lag> known = lags.stream().filter(each -> each.records() >= 0).toList();
-      if (!known.isEmpty()) {
-        sums.set(group.id(), known.stream().mapToLong(GroupLag.Lag::records).sum());
-        most.set(group.id(), known.stream().mapToLong(GroupLag.Lag::records).max().orElse(0));
-        known.stream()
+      // A series cannot say "at least", so it is omitted while a leader does not respond.
+      if (!lags.isEmpty() && lags.stream().allMatch(each -> each.records() >= 0)) {
+        sums.set(group.id(), lags.stream().mapToLong(GroupLag.Lag::records).sum());
+        most.set(group.id(), lags.stream().mapToLong(GroupLag.Lag::records).max().orElse(0));
+        deleted.set(group.id(), lags.stream().mapToLong(GroupLag.Lag::deleted).sum());
+        lags.stream()
             .mapToDouble(GroupLag.Lag::seconds)
             .filter(each -> each >= 0)
             .max()

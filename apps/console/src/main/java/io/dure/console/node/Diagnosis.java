@@ -1,5 +1,6 @@
 package io.dure.console.node;
 
+import io.dure.admin.Drain;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -74,6 +75,7 @@ final class Diagnosis {
     Observations observations = observations(unhealthySinceMs);
     List<Finding> findings = new ArrayList<>(Checkup.of(observations, lostReplicas.partitions()));
     lostReplicas.finding().ifPresent(findings::add);
+    findings.addAll(drains());
     findings.addAll(lag());
     findings.addAll(backup());
     findings.addAll(tiers());
@@ -124,6 +126,28 @@ final class Diagnosis {
 
   private Optional<String> visibleName(TopicId id) {
     return survey.image().topic(id).map(TopicImage::name).filter(visibility.topics());
+  }
+
+  /** A decommissioned broker is not reported, because its replicas move as well. */
+  private List<Finding> drains() {
+    ClusterImage image = survey.image();
+    List<NodeId> drained =
+        image.brokers().stream()
+            .map(BrokerImage::node)
+            .filter(it -> image.isDrained(it) && !image.isLeaving(it))
+            .toList();
+    if (drained.isEmpty()) {
+      return List.of();
+    }
+    var drains = new Drains(image);
+    List<Finding> findings = new ArrayList<>();
+    for (NodeId broker : drained) {
+      Drain drain = drains.of(broker);
+      if (!drain.stranded().isEmpty()) {
+        findings.add(BalanceCheck.stranded(broker.value(), drain, visibility.topics()));
+      }
+    }
+    return findings;
   }
 
   private List<Finding> lag() {
@@ -226,6 +250,9 @@ final class Diagnosis {
   private Observations.Broker broker(BrokerImage broker) {
     Optional<Survey.NodeReport> report = Optional.ofNullable(survey.nodes().get(broker.node()));
     Optional<NodeStatus> status = report.map(Survey.NodeReport::status);
+    Optional<String> largest =
+        Optional.ofNullable(survey.largest().get(broker.node()))
+            .map(it -> it.text(visibility.topics()));
     return new Observations.Broker(
         broker.node().value(),
         broker.endpoint().toString(),
@@ -234,7 +261,8 @@ final class Diagnosis {
         status
             .flatMap(NodeStatus::disk)
             .map(it ->
-                new Observations.Disk(it.path(), it.totalBytes(), it.usableBytes(), it.low())),
+                new Observations.Disk(
+                    it.path(), it.totalBytes(), it.usableBytes(), it.low(), largest)),
         report.flatMap(Survey.NodeReport::clockAheadMs),
         status.flatMap(NodeStatus::flushP99Ms).map(Math::floor),
         lostReplicas.otherFailures(broker.node()),

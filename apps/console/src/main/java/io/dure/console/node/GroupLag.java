@@ -1,6 +1,7 @@
 package io.dure.console.node;
 
 import io.dure.admin.LagDiagnosis;
+import io.dure.admin.PartitionLag;
 import io.dure.admin.StreamsDescription;
 import io.dure.base.NodeId;
 import io.dure.model.LagProblem;
@@ -153,10 +154,16 @@ public final class GroupLag {
    * @param end the high watermark, or -1 if the leader did not respond
    * @param seconds the age of the oldest unconsumed record; 0 if there is no lag, -1 if unknown
    */
-  public record Lag(String topic, int partition, long committed, long end, double seconds) {
+  public record Lag(
+      String topic, int partition, long committed, long start, long end, double seconds) {
     /** Returns the number of unconsumed records, or -1 if unknown. */
     public long records() {
-      return end < 0 ? -1 : Math.max(0, end - committed);
+      return end < 0 ? -1 : PartitionLag.of(committed, start, end).records();
+    }
+
+    /** Returns the number of records that are known to have been deleted unread. */
+    public long deleted() {
+      return PartitionLag.of(committed, start, Math.max(0, end)).deleted();
     }
   }
 
@@ -259,12 +266,13 @@ public final class GroupLag {
     var found =
         Optional.ofNullable(backlogs.get(new TopicPartition(each.topic(), each.partition())));
     long end = found.map(Backlog::end).orElse(-1L);
+    long start = found.map(Backlog::start).orElse(0L);
     double seconds = -1;
-    if (found.isPresent() && end <= each.offset()) {
+    if (found.isPresent() && PartitionLag.of(each.offset(), start, end).records() == 0) {
       seconds = 0;
     } else if (found.isPresent() && found.get().oldestMs() >= 0) {
       seconds = Math.max(0, nowMs - found.get().oldestMs()) / 1e3;
     }
-    return new Lag(each.topic(), each.partition(), each.offset(), end, seconds);
+    return new Lag(each.topic(), each.partition(), each.offset(), start, end, seconds);
   }
 }

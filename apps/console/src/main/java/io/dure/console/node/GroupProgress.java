@@ -72,6 +72,16 @@ public record GroupProgress(
         + uncommitted.stream().filter(each -> each.end() != 0).count();
   }
 
+  /** Returns the number of partitions whose time lag is unknown. */
+  public long untimed() {
+    return unmeasured() + lags.stream().filter(it -> it.records() > 0 && it.seconds() < 0).count();
+  }
+
+  /** Returns the number of records that were deleted before the group consumed them. */
+  public long deleted() {
+    return lags.stream().mapToLong(Lag::deleted).sum();
+  }
+
   /** Adds what the monitor has observed over time. */
   public LagDiagnosis.Facts facts(Group group, LagMonitor monitor, long nowMs) {
     var trend = new ArrayList<>(monitor.history().of(group.id(), Set.copyOf(topics())::contains));

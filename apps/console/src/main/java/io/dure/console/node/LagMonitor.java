@@ -1,5 +1,6 @@
 package io.dure.console.node;
 
+import io.dure.admin.PartitionLag;
 import io.dure.admin.QueueTotals;
 import io.dure.base.NodeId;
 import io.dure.console.node.GroupReader.Committed;
@@ -160,7 +161,15 @@ public final class LagMonitor implements AutoCloseable {
             .map(Committed::topicPartition)
             .collect(Collectors.toSet());
     Map<TopicPartition, Long> ends = cluster.offsets(partitions, ClusterReader.LATEST);
+    Set<TopicPartition> behind =
+        committed.values().stream()
+            .flatMap(List::stream)
+            .filter(it -> it.offset() < ends.getOrDefault(it.topicPartition(), 0L))
+            .map(Committed::topicPartition)
+            .collect(Collectors.toSet());
+    Map<TopicPartition, Long> starts = cluster.offsets(behind, ClusterReader.EARLIEST);
     long nowMs = nodeView.wallMs();
+
     Map<String, List<TopicLag>> lags = new TreeMap<>();
     Map<Position, Long> waiting = new HashMap<>();
     // Otherwise a group would be stuck from the moment at which its consumers start.
@@ -169,9 +178,14 @@ public final class LagMonitor implements AutoCloseable {
     committed.forEach((group, offsets) -> {
       Map<String, TopicLag> topics = new TreeMap<>();
       for (Committed each : offsets) {
-        Long end = ends.get(each.topicPartition());
-        long lag = end == null ? 0 : Math.max(0, end - each.offset());
-        topics.merge(each.topic(), new TopicLag(each.topic(), lag, end != null), TopicLag::plus);
+        Optional<PartitionLag> known =
+            PartitionLag.of(
+                Optional.of(each.offset()),
+                Optional.ofNullable(starts.get(each.topicPartition())),
+                Optional.ofNullable(ends.get(each.topicPartition())));
+        long lag = known.map(PartitionLag::records).orElse(0L);
+        topics.merge(
+            each.topic(), new TopicLag(each.topic(), lag, known.isPresent()), TopicLag::plus);
         if (lag > 0 && !idle.contains(group) && waiting.size() < MAX_WAITING) {
           var position = new Position(group, each);
           waiting.put(position, waitingSinceMs.getOrDefault(position, nowMs));

@@ -1,6 +1,7 @@
 package io.dure.console.node;
 
 import io.dure.base.NodeId;
+import io.dure.doctor.Checkup;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
@@ -33,12 +34,14 @@ import org.slf4j.LoggerFactory;
  *
  * @param quorum empty until this broker has joined the cluster
  * @param nodes the reports of the live nodes that have responded
+ * @param largest only of the nodes whose disks lack space
  * @param lag not requested without a controller, like {@code backup} and {@code balance}
  */
 record Survey(
     ClusterImage image,
     Optional<NodeView.Quorum> quorum,
     Map<NodeId, NodeReport> nodes,
+    Map<NodeId, LargestTopics> largest,
     Optional<LagProblems> lag,
     Optional<BackupStatus> backup,
     Optional<DescribeTiers.Response> tiers,
@@ -71,6 +74,19 @@ record Survey(
         reports.put(broker.node(), start(threads, () -> report(node, broker.node())));
       }
     }
+    Map<NodeId, CompletableFuture<Optional<LargestTopics>>> sizes = new TreeMap<>();
+    reports.forEach((id, report) ->
+        sizes.put(
+            id,
+            start(
+                threads,
+                () ->
+                    report
+                        .join()
+                        .flatMap(it -> it.status().disk())
+                        .filter(
+                            it -> Checkup.lacksSpace(it.totalBytes(), it.usableBytes(), it.low()))
+                        .flatMap(_ -> LargestTopics.read(node, image, id)))));
     var lag = start(threads, () -> controller.map(_ -> lagProblems.get()));
     var backup =
         start(
@@ -87,10 +103,13 @@ record Survey(
     var mirrors = start(threads, () -> MirrorLookup.reports(node, Optional.empty()));
     Map<NodeId, NodeReport> nodes = new TreeMap<>();
     reports.forEach((id, report) -> report.join().ifPresent(it -> nodes.put(id, it)));
+    Map<NodeId, LargestTopics> largest = new TreeMap<>();
+    sizes.forEach((id, topics) -> topics.join().ifPresent(it -> largest.put(id, it)));
     return new Survey(
         image,
         quorum,
         nodes,
+        largest,
         lag.join(),
         backup.join(),
         tiers.join(),

@@ -27,6 +27,7 @@ class GroupListTest {
   void addTopic() {
     node.brokers(1);
     node.topic("orders", 1, 1);
+    node.admin.start = 0;
   }
 
   /** Commits an offset for each interval of the history, and returns the last list. */
@@ -57,11 +58,24 @@ class GroupListTest {
   }
 
   @Test
+  void recordsThatWereDeletedUnreadAreNotLag() {
+    node.admin.start = 60;
+    assertThat(observe("10"))
+        .contains("\"deleted\":50", "\"lag\":40,", "\"trend\":[[1030000,40],[1030000,40]]");
+
+    node.admin.start = 100;
+    node.advance(60_000);
+    assertThat(api.get("group", "group=billing"))
+        .contains("\"lag\":0,\"deleted\":90,\"seconds\":0.0");
+  }
+
+  @Test
   void stuckPartitionIsNamedWithItsMember() {
     assertThat(observe("90 90 90"))
         .contains("\"total\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0}]");
     assertThat(api.get("group", "group=billing"))
-        .contains("\"lag\":10,\"seconds\":30.0,\"member\":\"m-1\",\"client\":\"app\"");
+        .contains(
+            "\"lag\":10,\"deleted\":0,\"seconds\":30.0,\"member\":\"m-1\",\"client\":\"app\"");
   }
 
   @Test
@@ -161,13 +175,14 @@ class GroupListTest {
             "\"total\":1000,\"from\":0,\"page\":50,\"complete\":true,\"groups\":[{\"id\":\"g777\"")
         .hasSizeLessThan(25_000);
     assertThat(api.get("topics", "sort=records&descending=true"))
-        .contains("\"total\":1001", "\"records\":900")
+        .contains("\"total\":1001", "\"records\":1000")
         .hasSizeLessThan(25_000);
     assertThat(api.get("groups", "topic=t5")).contains("{\"total\":1,", "\"id\":\"g5\"");
     assertThat(api.get("topics", "from=100")).startsWith("200");
 
-    // 20 batches of groups, 10 of their end offsets, 11 each of the start and end offsets of the
+    // 20 batches of groups, 10 each of their start and end offsets, 11 each of the start and end
+    // offsets of the
     // topics, and the offsets of the 51 groups that were shown.
-    assertThat(node.admin.reads).hasValue(20 + 10 + 2 * 11 + 51);
+    assertThat(node.admin.reads).hasValue(20 + 2 * 10 + 2 * 11 + 51);
   }
 }

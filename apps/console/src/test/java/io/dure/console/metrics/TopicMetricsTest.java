@@ -86,10 +86,10 @@ class TopicMetricsTest {
     lags.addGroup(
         "a\"b",
         List.of(
-            new GroupLag.Lag("orders", 0, 10, 15, 2),
-            new GroupLag.Lag("orders", 1, 0, 1, 30),
-            new GroupLag.Lag("silent", 0, 0, 9, 1),
-            new GroupLag.Lag("silent", 1, 0, -1, -1)),
+            new GroupLag.Lag("orders", 0, 10, 0, 15, 2),
+            new GroupLag.Lag("orders", 1, 0, 0, 1, 30),
+            new GroupLag.Lag("silent", 0, 0, 0, 9, 1),
+            new GroupLag.Lag("silent", 1, 0, 0, -1, -1)),
         List.of(
             new GroupLag.Uncommitted("orders", 2, 40), new GroupLag.Uncommitted("orders", 3, 0)));
     lags.addTo(page);
@@ -106,7 +106,7 @@ class TopicMetricsTest {
   void smallestLagsAreOmitted() throws IOException {
     var lags = new TopicLags();
     for (int i = 0; i <= TopicLags.MAX_PAIRS; i++) {
-      lags.addGroup("g", List.of(new GroupLag.Lag("t" + i, 0, 0, i, 1)), List.of());
+      lags.addGroup("g", List.of(new GroupLag.Lag("t" + i, 0, 0, 0, i, 1)), List.of());
     }
     lags.addTo(page);
 

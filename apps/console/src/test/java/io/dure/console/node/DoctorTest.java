@@ -13,6 +13,7 @@ import io.dure.doctor.Finding.Code;
 import io.dure.doctor.FindingTexts;
 import io.dure.doctor.SampleBackup;
 import io.dure.metadata.BrokerImage;
+import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MetadataRecord.InSyncChanged;
 import io.dure.metadata.PartitionImage;
@@ -64,6 +65,41 @@ class DoctorTest {
 
   private List<Code> codes() {
     return findings().stream().map(Finding::code).toList();
+  }
+
+  @Test
+  void fullDiskNamesItsLargestVisibleTopics() {
+    node.topic("logs", 2, 3);
+    node.topic("empty", 1, 1);
+    node.replicas =
+        List.of(
+            new LocalNode.LocalReplica(FakeNode.partition("orders", 0), 300, 0),
+            new LocalNode.LocalReplica(FakeNode.partition("logs", 0), 200, 0),
+            new LocalNode.LocalReplica(FakeNode.partition("logs", 1), 200, 0),
+            new LocalNode.LocalReplica(FakeNode.partition("empty", 0), 0, 0));
+    node.usableBytes = 10;
+
+    assertThat(FindingTexts.ENGLISH.description(findings().getFirst()))
+        .endsWith(" Largest topics: logs (400 B), orders (300 B).");
+    var restricted = new Doctor.Visibility("orders"::equals, _ -> true, _ -> true);
+    assertThat(doctor.examine(restricted, Map.of()).findings().getFirst().facts())
+        .containsEntry("largest", "…, orders (300 B)");
+  }
+
+  @Test
+  void drainedBrokerIsReportedWhileItLeadsAPartitionThatNoOtherCanTakeOver() {
+    node.apply(
+        new MetadataRecord.ConfigChanged(
+            ConfigResource.ALL_BROKERS, "brokers.drained", Optional.of("1")));
+    assertThat(codes()).doesNotContain(Code.DRAIN_INCOMPLETE);
+
+    node.topic("single", 1, 1);
+    assertThat(findings().getFirst().code()).isEqualTo(Code.DRAIN_INCOMPLETE);
+    assertThat(findings().getFirst().facts()).containsEntry("partitions", "single-0");
+    var restricted = new Doctor.Visibility("orders"::equals, _ -> true, _ -> true);
+    assertThat(doctor.examine(restricted, Map.of()).findings().getFirst().facts())
+        .containsEntry("count", "1")
+        .containsEntry("partitions", "…");
   }
 
   @ParameterizedTest

@@ -95,7 +95,7 @@ public final class InProcessRecordReader implements LocalRecordReader {
         from >= ends.get().end()
             ? -1
             : firstBatch(partition, from).map(InProcessRecordReader::timeOf).orElse(-1L);
-    return Optional.of(new Backlog(ends.get().end(), oldestMs));
+    return Optional.of(new Backlog(ends.get().end(), oldestMs, ends.get().start()));
   }
 
   /**

@@ -104,6 +104,16 @@ class DiskCapacityTest extends BalancedCluster {
   }
 
   @Test
+  void lossOfTheOnlyReplicaIsNoShortageOfSpace() {
+    assertThat(cluster.create("single", 1, 1).result().isDone()).isTrue();
+    bytes = _ -> 0;
+    live.forEach(it -> otherBytes.put(it, 98 * GB));
+    runSeconds(2);
+
+    assertThat(problems()).doesNotContain(Kind.BROKER_LOSS_LACKS_SPACE, Kind.RACK_LOSS_LACKS_SPACE);
+  }
+
+  @Test
   void repairThatDoesNotFitIsPredictedAndWaitsForSpace() {
     fillFourBrokersTo76Percent();
     assertThat(problems()).containsExactly(Kind.BROKER_LOSS_LACKS_SPACE);

@@ -101,6 +101,7 @@ class DoctorIT {
       DoctorResult result = doctor("127.0.0.1:" + mute.getLocalPort());
 
       assertThat(result.hasFinding("METADATA_SILENT")).as(result.out()).isTrue();
+      assertThat(result.out()).contains("It is unknown whether", "--timeout");
     }
   }
 

@@ -40,7 +40,7 @@ class GroupCommandIT {
 
     assertThat(dure("", "group", "list", "-o", "json").out().strip())
         .isEqualTo(
-            "[{\"id\":\"billing\",\"state\":\"Empty\",\"type\":\"Classic\",\"members\":0,\"lag\":1}]");
+            "[{\"id\":\"billing\",\"state\":\"Empty\",\"type\":\"Classic\",\"members\":0,\"lag\":1,\"unmeasured\":0,\"deleted\":0}]");
 
     DureProcess.Result reset =
         dure("", "group", "reset", "billing", "--topic", "orders", "--to", "earliest");
@@ -49,6 +49,14 @@ class GroupCommandIT {
     assertThat(dure("", "group", "describe", "billing").out())
         .contains("lag 4")
         .containsPattern("orders-0 +0 +4 +4 +unassigned");
+    dure("", "topic", "truncate", "orders", "--to", "3", "--yes");
+    assertThat(dure("", "group", "describe", "billing").out())
+        .contains("lag 1 (3 deleted unread)  time lag")
+        .containsPattern("orders-0 +0 +4 +1 \\(3 deleted unread\\) +unassigned");
+    DureProcess.Result drain = dure("", "broker", "drain", "1");
+    assertThat(drain.status()).isEqualTo(1);
+    assertThat(drain.errors()).contains("Broker 1 is not drained", "(orders-0, ");
+    dure("", "broker", "undrain", "1");
     assertThat(dure("", "group", "delete", "billing").status()).isZero();
     DureProcess.Result gone = dure("", "group", "describe", "billing");
     assertThat(gone.status()).isEqualTo(1);

@@ -50,8 +50,8 @@ class JsonOutputIT {
     assertJson(
         json("group describe g"),
         """
-        [{'id':'g','state':'Empty','type':'Classic','members':0,'lag':0,'timeLagMs':0,'partitions':[
-         {'topic':'t','partition':0,'committed':3,'end':3,'lag':0,'member':null,'client':null,
+        [{'id':'g','state':'Empty','type':'Classic','members':0,'lag':0,'unmeasured':0,'deleted':0,'timeLagMs':0,'partitions':[
+         {'topic':'t','partition':0,'committed':3,'end':3,'lag':0,'deleted':0,'member':null,'client':null,
           'host':null,'timeLagMs':0}],'diagnosis':{'kind':'NO_MEMBERS','partitions':[],'problem':null,
           'hasHistory':false},'streams':null}]
         """);

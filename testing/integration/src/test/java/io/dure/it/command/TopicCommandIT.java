@@ -52,7 +52,8 @@ class TopicCommandIT {
     assertThat(dure("topic truncate cut --to -1h --yes").out()).contains("deleted 2 records");
     assertThat(dure("topic describe cut").out())
         .containsPattern("cut-0 +1 +\\[1] +- +- +2 +3 +\\d+ B")
-        .contains("records 1", "settings retention.ms=7d", "group cut-reader  lag 2");
+        .contains(
+            "records 1", "settings retention.ms=7d", "group cut-reader  lag 1 (1 deleted unread)");
   }
 
   @Test

@@ -84,7 +84,8 @@ class FullDiskIT {
       assertThat(acknowledged).as("most of the volume is used").hasSizeGreaterThan(400);
       assertThat(read(cluster.bootstrap(), 0)).as("reads continue").isEqualTo(acknowledged);
       DureProcess.Result doctor = DureProcess.run(cluster.bootstrap(), "", "doctor", "-o", "json");
-      assertThat(doctor.out()).contains("\"code\":\"DISK_LOW\"", "disk.reserve.bytes");
+      assertThat(doctor.out())
+          .contains("\"code\":\"DISK_LOW\"", "disk.reserve.bytes", "Largest topics: orders (");
       assertThat(doctor.status()).isEqualTo(1);
       assertThat(DureProcess.run(cluster.bootstrap(), "", "status").out())
           .contains("disk nearly full");
