@@ -225,7 +225,7 @@ public final class DoctorCommand implements Callable<Integer> {
     var reachable = new ArrayList<Candidate>();
     var observed = new ArrayList<Observations.Broker>();
     List<RawMetadata.Member> brokers = metadata.brokers();
-    List<Visit> visits = Parallel.map(brokers, broker -> visit(broker, metadata.cluster()));
+    List<Visit> visits = Parallel.map(brokers, broker -> visitListed(broker, metadata.cluster()));
     for (int i = 0; i < brokers.size(); i++) {
       RawMetadata.Member broker = brokers.get(i);
       Visit visit = visits.get(i);
@@ -243,6 +243,12 @@ public final class DoctorCommand implements Callable<Integer> {
       visit.standing().ifPresent(it -> reachable.add(new Candidate(broker.address(), it)));
       visit.standing().ifPresent(_ -> routes.put(broker.id(), broker.address()));
       observed.add(observation(broker, visit));
+      if (visit.standing().isPresent()) {
+        // As a bootstrap address, it was only slow.
+        findings.removeIf(it ->
+            it.code() == Code.METADATA_SILENT
+                && broker.address().equals(it.facts().get("address")));
+      }
     }
     findings.addAll(
         Checkup.of(
@@ -268,6 +274,12 @@ public final class DoctorCommand implements Callable<Integer> {
         List.of(),
         0,
         Optional.empty());
+  }
+
+  /** The cluster lists the broker as live, so a single timeout may only show a busy machine. */
+  private Visit visitListed(RawMetadata.Member broker, String clusterId) {
+    Visit first = visit(broker, clusterId);
+    return first.reach() instanceof Reachability.Unresponsive ? visit(broker, clusterId) : first;
   }
 
   /** Checks whether the expected broker of this cluster responds at the broker's address. */

@@ -10,6 +10,7 @@ import io.dure.it.fixture.Launcher;
 import io.dure.test.BrokerLinks;
 import io.dure.test.FreePorts;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -206,6 +208,59 @@ class DoctorIT {
               assertThat(doctor("127.0.0.1:" + outside).out())
                   .contains("ADDRESS_OF_ANOTHER", "Unexpected broker id", "ADDRESS_TWICE"));
     }
+  }
+
+  @Test
+  void liveBrokerThatMissesOneRequestIsNotReported() throws Exception {
+    int port = FreePorts.next();
+    var ignoresNext = new AtomicBoolean();
+    try (ServerSocket relay = listen()) {
+      Thread.ofVirtual().start(() -> relay(relay, port, ignoresNext));
+      String advertised = "127.0.0.1:" + relay.getLocalPort();
+      BrokerFork broker = BrokerFork.start(1, port, directory, List.of("--advertise", advertised));
+      try {
+        broker.awaitReady();
+        for (String bootstrap : List.of("127.0.0.1:" + port, advertised + ",127.0.0.1:" + port)) {
+          ignoresNext.set(true);
+          DoctorResult result = doctor(bootstrap);
+
+          assertThat(ignoresNext).isFalse();
+          assertThat(result.hasFinding("METADATA_SILENT")).as(result.out()).isFalse();
+        }
+      } finally {
+        broker.kill();
+      }
+    }
+  }
+
+  /** Forwards connections to a port. An ignored connection stays open without a response. */
+  private static void relay(ServerSocket relay, int port, AtomicBoolean ignoresNext) {
+    try {
+      while (true) {
+        Socket client = relay.accept();
+        if (ignoresNext.getAndSet(false)) {
+          copy(client, OutputStream.nullOutputStream());
+        } else {
+          var broker = new Socket(InetAddress.getLoopbackAddress(), port);
+          copy(client, broker.getOutputStream());
+          copy(broker, client.getOutputStream());
+        }
+      }
+    } catch (IOException _) {
+      // The test has ended.
+    }
+  }
+
+  private static void copy(Socket from, OutputStream to) {
+    Thread.ofVirtual()
+        .start(() -> {
+          try (from;
+              to) {
+            from.getInputStream().transferTo(to);
+          } catch (IOException _) {
+            // The other direction has closed the connection.
+          }
+        });
   }
 
   private DoctorResult doctorWithAdvertisedAddress(String address) throws Exception {
