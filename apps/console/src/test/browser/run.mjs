@@ -75,6 +75,22 @@ async function dismiss(page) {
   await until('Escape closes the dialog', async () => await page.locator('dialog').count() <= remaining && (remaining > 0 || !page.url().includes('open=')));
 }
 
+/** Clicks twice at one point. The second click follows `between`, but has a timestamp 200 ms after the first. */
+async function doubleClick(page, target, between) {
+  await target.hover();
+  const {x, y, width, height} = await target.boundingBox();
+  const session = await page.context().newCDPSession(page);
+  const click = async (ms) => {
+    for (const type of ['mousePressed', 'mouseReleased'])
+      await session.send('Input.dispatchMouseEvent', {type, x: x + width / 2, y: y + height / 2, button: 'left', clickCount: 1, timestamp: ms / 1000});
+  };
+  const firstMs = Date.now();
+  await click(firstMs);
+  await between?.();
+  await click(firstMs + 200);
+  await session.detach();
+}
+
 const all = fs.readdirSync('.').filter((file) => file.endsWith('.test.mjs')).map((file) => file.replace('.test.mjs', ''));
 const names = process.argv.length > 2 ? process.argv.slice(2) : all;
 const browser = await chromium.launch({executablePath: process.env.CHROMIUM,
@@ -92,7 +108,7 @@ try {
     page.on('pageerror', (error) => errors.push(error.message));
     try {
       const test = await import(all.includes(name) ? `./${name}.test.mjs` : `./${name}.mjs`);
-      await test.default({page, broker, startBroker, command, background, check, until, dismiss: () => dismiss(page), capture: (what) => capture(page, `${name}-${what}`)});
+      await test.default({page, broker, startBroker, command, background, check, until, dismiss: () => dismiss(page), doubleClick: (target, between) => doubleClick(page, target, between), capture: (what) => capture(page, `${name}-${what}`)});
       const missing = await page.evaluate('import("./words.js").then((words) => words.missing())');
       check('every text exists in both languages ' + missing, missing.length === 0);
       check('no script errors occurred ' + errors, errors.length === 0);

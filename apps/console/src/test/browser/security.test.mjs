@@ -40,7 +40,7 @@ export default async function ({page, broker: shared, startBroker, check, until,
 
   // Users
   await click('Create a user');
-  await enter({user: 'ann', password: PASSWORD, repeated: 'typo', read: 'orders pay*', group: 'night shift'});
+  await enter({user: 'ann ', password: PASSWORD, repeated: 'typo', read: 'orders pay*', group: ' night shift '});
   await hasCommand("user create ann --ask-password --read orders 'pay*' --group 'night shift'");
   await confirm();
   await shows('different passwords are rejected', dialog.getByText('The passwords do not match.'));
@@ -70,7 +70,7 @@ export default async function ({page, broker: shared, startBroker, check, until,
   await submit();
   await shows('a name is shown as text', rows.getByText('group <b>x</b>* (prefix)'));
   await click('Grant permissions');
-  await enter({read: 'payments'});
+  await enter({user: 'User: ann ', read: 'payments'});
   await hasCommand('acl add ann --read payments');
   await shows('the new ACL is previewed', dialog.getByText('ann · ALLOW · read topic payments'));
   await submit();
@@ -105,10 +105,15 @@ export default async function ({page, broker: shared, startBroker, check, until,
   await hasCommand('quota set --user ann --produce 10MB');
   await submit();
   await click('Edit: User ann');
+  await send('admin', 'secret', 'security/quotas/set', {user: 'ann', producer_byte_rate: 20 << 20});
   await enter({request_percentage: '12.5'});
-  await hasCommand('quota set --user ann --produce 10MB --request-time 12.5');
+  await hasCommand('quota set --user ann --request-time 12.5');
   await submit();
-  await shows('an edited quota keeps its other limit', rows.filter({hasText: 'Produce rate: 10 MB/s'}).getByText('Request time: 12.5 %'));
+  await shows('an edit keeps what another administrator has changed', rows.filter({hasText: 'Produce rate: 20 MB/s'}).getByText('Request time: 12.5 %'));
+  await click('Edit: User ann');
+  await enter({request_percentage: ''});
+  await submit();
+  await shows('one limit is cleared', rows.filter({hasText: 'Produce rate: 20 MB/s', hasNotText: 'Request time'}));
   await click('Set a quota');
   await dialog.locator('[name=kind]').selectOption('ip');
   await enter({ip: '*', connection_creation_rate: '0.5'});
@@ -118,6 +123,10 @@ export default async function ({page, broker: shared, startBroker, check, until,
   await hasCommand("quota set --ip '*' --connections 500");
   await submit();
   await capture('quotas');
+  await click('Remove: User ann');
+  await send('admin', 'secret', 'security/quotas/set', {user: 'ann', consumer_byte_rate: 30 << 20});
+  await submit();
+  await shows('a limit that the dialog did not list remains', rows.filter({hasText: 'Consume rate: 30 MB/s', hasNotText: 'Produce rate'}));
   await click('Remove: IP address (default)');
   await hasCommand("quota remove --ip '*'");
   await submit();
@@ -128,7 +137,10 @@ export default async function ({page, broker: shared, startBroker, check, until,
   // A restricted user
   const write = () => send('ann', NEW_PASSWORD, 'messages', {topic: 'orders', value: '1'});
   check('the user may not write', (await write()).status === 403);
-  await page.locator('#logout').click();
+  await click('Set a quota');
+  await page.context().clearCookies();
+  await page.locator('.login').waitFor();
+  check('a dialog ends with the session', await page.locator('dialog[open]').count() === 0);
   await logIn('ann', NEW_PASSWORD);
   await shows('a restricted user sees no security data', page.getByText('You do not have permission to see users, ACLs or quotas.'));
   check('the view is not offered', await page.locator('#to-security').count() === 0);
@@ -171,6 +183,7 @@ export default async function ({page, broker: shared, startBroker, check, until,
   await enter({confirm: 'ann'});
   await capture('delete-ko');
   await submit();
+  check('its quota is removed', (await (await send('admin', 'secret', 'security/quotas')).json()).total === 0);
   check('a deleted user cannot log in', (await send('ann', NEW_PASSWORD, 'pulse')).status === 401);
   await send('admin', 'secret', 'security/acls/add', {principal: 'User:bob', read: 'a b'});
   await tab('ACL');
@@ -179,6 +192,13 @@ export default async function ({page, broker: shared, startBroker, check, until,
   await rows.getByRole('link', {name: 'bob'}).first().click();
   await click('모든 ACL 삭제');
   await hasCommand('acl remove bob --all');
+  await shows('both ACLs are previewed', dialog.getByText('다음 ACL 2개를'));
+  await send('admin', 'secret', 'security/acls/add', {principal: 'User:bob', group: 'g '});
+  await confirm();
+  await shows('an ACL that the preview lacks is not removed', dialog.getByText('아무것도 변경하지 않았습니다'));
+  await page.keyboard.press('Escape');
+  await shows('a name with a trailing space is quoted', rows.getByText('group "g "'));
+  await click('모든 ACL 삭제');
   await submit();
   await shows('all ACLs of a user are removed', page.getByText('ACL이 없습니다.'));
 

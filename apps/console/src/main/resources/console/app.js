@@ -2,7 +2,7 @@
 
 import {h, fill} from './dom.js';
 import {showNavigation, viewOfKey} from './navigation.js';
-import {get, post} from './net.js';
+import {expectOnPage, get, post} from './net.js';
 import {learnConsoles, noteSwitch, showOutage} from './outage.js';
 import {keepPrintable} from './printable.js';
 import {t, speak, currentLanguage, stored, store} from './words.js';
@@ -69,19 +69,40 @@ function offered() {
   );
 }
 
-function parse() {
-  const [path, query] = location.hash.replace(/^#\/?/, '').split('?');
-  const [name, ...rest] = path.split('/').map(decodeURIComponent);
-  return {name: name in VIEWS ? name : 'overview', argument: rest.join('/'), values: new URLSearchParams(query)};
+/** A URL that was typed or cut may contain a % that begins no escape. */
+function decoded(text) {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
 }
 
+function parse() {
+  const [path, ...query] = location.hash.replace(/^#\/?/, '').split('?');
+  const [name, ...rest] = path.split('/').map(decoded);
+  const isView = Object.hasOwn(VIEWS, name);
+  return {
+    name: isView ? name : 'overview',
+    argument: isView ? rest.join('/') : '',
+    values: new URLSearchParams(query.join('?')),
+  };
+}
+
+const closeAll = dialogs => document.querySelectorAll(dialogs).forEach(dialog => dialog.close());
+
+/** Replaces the page. Nothing of the former one remains, so that no action can rest on it. */
 function show() {
   const {name, argument, values} = parse();
   const main = document.getElementById('main');
   shown?.close?.();
+  closeAll('dialog');
+  expectOnPage({});
   view = name;
   main.replaceChildren();
-  shown = enter ? login.open(main, enter, isSessionLost) : VIEWS[name].open(main, {argument, values, state});
+  shown = enter
+    ? login.open(main, enter, isSessionLost)
+    : VIEWS[name].open(main, {argument, values, state, reopen: show});
   frame();
   if (state.pulse) shown.beat(state, true);
   document.title = t(name) + (argument ? ' · ' + argument : '') + ' – Dure';
@@ -209,7 +230,13 @@ async function showPulse(pulse, after) {
     state.lastEvent = fresh.at(-1).id;
   }
   const changed = Boolean(!state.pulse || state.pulse.image !== pulse.image || state.silent);
+  // The tabs of a browser share the session, so another tab may have logged in as another user.
+  const isOtherUser = Boolean(state.pulse) && pulse.user !== state.pulse.user;
   Object.assign(state, {pulse, pulseAt: Date.now(), silent: null});
+  if (isOtherUser) {
+    Object.assign(state, {events: [], lastEvent: 0, findings: null});
+    show();
+  }
   frame();
   learnConsoles(pulse);
   await shown.beat(state, changed);
@@ -248,11 +275,18 @@ document.addEventListener('visibilitychange', () => {
 addEventListener('hashchange', () => {
   if (location.hash === route) return;
   route = location.hash;
+  closeAll('dialog.action');
   // A view may handle a change of its URL in place, which preserves the focus.
   const to = parse();
   if (to.name === view && shown.turn?.(to)) return;
   show();
   document.getElementById('main').focus({preventScroll: true});
+});
+
+// The fragment of the URL is the route, so the link must not change it.
+document.getElementById('skip').addEventListener('click', event => {
+  event.preventDefault();
+  document.getElementById('main').focus();
 });
 
 keepPrintable();

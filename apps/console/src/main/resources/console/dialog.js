@@ -4,7 +4,17 @@ import {h, fill, rememberFocus} from './dom.js';
 import {inTurn} from './net.js';
 import {t, addWords} from './words.js';
 
-addWords({en: {equivalent: 'Equivalent command'}, ko: {equivalent: '같은 작업을 하는 명령'}});
+addWords({
+  en: {
+    equivalent: 'Equivalent command',
+    changedmeanwhile:
+      'Nothing was changed, because the data has changed since it was shown. Close the dialog, and check it again.',
+  },
+  ko: {
+    equivalent: '같은 작업을 하는 명령',
+    changedmeanwhile: '표시된 뒤에 데이터가 바뀌어 아무것도 변경하지 않았습니다. 대화 상자를 닫고 다시 확인하세요.',
+  },
+});
 
 const CONTROL = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/u;
 const ESCAPED = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}'\\]/gu;
@@ -44,6 +54,20 @@ export function confirmationField(text) {
   );
 }
 
+/** Shows a warning above the page, until another page is shown. */
+export function warnOnPage(text) {
+  document.getElementById('warning')?.remove();
+  document.getElementById('main').prepend(h('p', {id: 'warning', class: 'warntext', role: 'alert'}, text));
+}
+
+/** Returns the values of a form. Text is trimmed, except a confirmation, because an existing name may have such spaces. */
+function valuesOf(form) {
+  const data = new FormData(form);
+  for (const {type, name, value} of form.querySelectorAll('input'))
+    if (type === 'text' && name !== 'confirm' && data.has(name)) data.set(name, value.trim());
+  return data;
+}
+
 /**
  * Opens a dialog with a form. `command(data)` returns the arguments of the equivalent command or a complete command line, and `submit(data)` performs
  * the action; both receive the FormData. The dialog closes if `submit` succeeds, and shows the error otherwise. An
@@ -51,6 +75,9 @@ export function confirmationField(text) {
  *
  * With a `preview`, the dialog shows the result of `preview.load(preview.values(data))`, and can be submitted only while
  * that result matches the form. `values` returns null while the form is incomplete.
+ *
+ * `unchanged()` reads again what the user's decision rests on, just before `submit`. If it resolves to false, nothing is
+ * submitted. A `preview` may provide it. The dialog ends when the URL changes or the session ends (app.js).
  */
 export function actionDialog({
   title,
@@ -59,6 +86,7 @@ export function actionDialog({
   commands = data => [command(data)],
   submit,
   preview,
+  unchanged = preview?.unchanged,
   button = title,
   danger = false,
 }) {
@@ -66,7 +94,7 @@ export function actionDialog({
   const error = h('p', {class: 'badtext', role: 'alert'});
   const confirm = h('button', {class: danger ? 'danger' : 'main'}, button);
   const result = preview && h('div', {class: 'preview', 'aria-live': 'polite'});
-  const wanted = () => preview.values(new FormData(form));
+  const wanted = () => preview.values(valuesOf(form));
   /** The values of the preview that is shown, as JSON. */
   let previewed = null;
   let submitting = false;
@@ -87,7 +115,7 @@ export function actionDialog({
     enable();
   });
   const refresh = () => {
-    code.textContent = commands(new FormData(form))
+    code.textContent = commands(valuesOf(form))
       .map(words => (typeof words === 'string' ? words : commandLine(words)))
       .join('\n');
     error.textContent = '';
@@ -102,13 +130,16 @@ export function actionDialog({
       oninput: refresh,
       onsubmit: async event => {
         event.preventDefault();
+        const data = valuesOf(form);
         submitting = true;
         enable();
         try {
-          await submit(new FormData(form));
+          if (unchanged && !(await unchanged())) throw new Error(t('changedmeanwhile'));
+          if (dialog.open) await submit(data);
           dialog.close();
         } catch (failure) {
-          error.textContent = failure.message;
+          if (dialog.open) error.textContent = failure.message;
+          else warnOnPage(`${title}: ${failure.message}`);
         } finally {
           submitting = false;
           enable();

@@ -1,6 +1,8 @@
-// The HTTP client for this broker. A rejected request throws an Error with the server's message and the response status.
+// The HTTP client for this broker. A rejected request throws an Error with a message, `status` and perhaps `code`.
 // URLs are relative, because a proxy may serve the console below a path prefix.
 
+import {explain, UNCERTAIN_CODES} from './errors.js';
+import {once} from './once.js';
 import {t} from './words.js';
 
 /** A session expires without user activity, so automatic requests are marked as idle. */
@@ -31,14 +33,29 @@ export async function get(path, values = {}) {
   );
 }
 
-export async function post(path, values) {
-  return answer(
-    fetch('api/' + path, {
-      method: 'POST',
-      headers: {...mark(), 'Content-Type': 'application/x-www-form-urlencoded'},
-      body: new URLSearchParams(values),
-      signal: AbortSignal.timeout(15000),
-    }),
+/** Returns the parameters with which the broker rejects a request unless the topic of this name still has this ID. */
+export const expectTopic = (name, id) => (id ? {['expect.topic.' + name]: id} : {});
+
+let expected = {};
+
+/** Sets the expectations that accompany every change, until another page is shown. */
+export function expectOnPage(values) {
+  expected = values;
+}
+
+/** Sends a change; see once.js. If it fails but may have taken effect, the error has `isUncertain`. */
+export function post(path, values) {
+  const body = new URLSearchParams({...expected, ...values});
+  return once(path + '?' + body, () =>
+    answer(
+      fetch('api/' + path, {
+        method: 'POST',
+        headers: {...mark(), 'Content-Type': 'application/x-www-form-urlencoded'},
+        body,
+        signal: AbortSignal.timeout(15000),
+      }),
+      true,
+    ),
   );
 }
 
@@ -86,19 +103,22 @@ export function inTurn(load) {
 }
 
 /** An error without a status means that the broker did not respond. A proxy's error page is treated the same way. */
-async function answer(request) {
+async function answer(request, isChange = false) {
   let response;
   let body;
   try {
     response = await request;
     body = await response.json();
   } catch (cause) {
-    const isRejected = response?.status >= 400 && response.status < 500;
-    throw new Error(isRejected ? t('proxyrejected', {status: response.status}) : t('noresponse'), {cause});
+    if (response?.status >= 400 && response.status < 500)
+      throw new Error(t('proxyrejected', {status: response.status}), {cause});
+    throw Object.assign(new Error(t(isChange ? 'noresult' : 'noresponse'), {cause}), {isUncertain: isChange});
   }
   if (!response.ok)
-    throw Object.assign(new Error(body.error ?? response.statusText), {
+    throw Object.assign(new Error(explain(body.error ?? response.statusText, response.status, body.code)), {
       status: response.status,
+      code: body.code,
+      isUncertain: isChange && (response.status === 500 || UNCERTAIN_CODES.includes(body.code)),
       retryAfter: Number(response.headers.get('Retry-After')) || 1,
     });
   return body;

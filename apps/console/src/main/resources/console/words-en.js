@@ -58,6 +58,7 @@ export const EN = {
   nocontroller: 'no controller',
   silent: 'Broker {node} is not responding',
   noresponse: 'The broker is not responding',
+  noresult: 'The broker did not respond. The action may have taken effect, so check before you repeat it.',
   outdated: 'out of date',
   stalesince: 'This page shows the state as of {time}.',
   resumes: 'Updates resume automatically when the broker responds.',

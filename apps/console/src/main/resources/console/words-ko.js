@@ -56,6 +56,7 @@ export const KO = {
   nocontroller: '컨트롤러 없음',
   silent: '브로커 {node}의 응답이 없습니다',
   noresponse: '브로커의 응답이 없습니다',
+  noresult: '브로커의 응답이 없습니다. 작업이 적용되었을 수 있으므로 다시 시도하기 전에 결과를 확인하세요.',
   outdated: '최신 정보 아님',
   stalesince: '이 화면은 {time} 기준입니다.',
   resumes: '브로커가 응답하면 자동으로 다시 갱신됩니다.',

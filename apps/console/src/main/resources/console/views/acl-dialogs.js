@@ -11,15 +11,18 @@ const CLUSTER = 'kafka-cluster';
 const TASKS = {read: '--read', write: '--write', group: '--group', transactionalId: '--transactional-id'};
 
 export const word = constant => constant.toLowerCase().replaceAll('_', '-');
-export const userOf = principal => (principal === 'User:*' ? t('sec_everyone') : principal.replace(/^User:/, ''));
+/** Quotes a name with surrounding spaces, which would otherwise look like another name. */
+const exact = name => (name === name.trim() ? name : `"${name}"`);
+export const userOf = principal =>
+  principal === 'User:*' ? t('sec_everyone') : exact(principal.replace(/^User:/, ''));
 const isAdministrative = ({permission, type, operation}) =>
   permission === 'ALLOW' && type === 'CLUSTER' && ['ALTER', 'ALL'].includes(operation);
-const principalOf = user => (PRINCIPAL.test(user) ? user : 'User:' + user);
+const principalOf = user => (PRINCIPAL.test(user) ? user.replace(/:\s*/, ':') : 'User:' + user);
 
 export function resourceOf({type, pattern, name}) {
-  if (pattern === 'PREFIXED') return `${word(type)} ${name}* (${t('sec_prefix')})`;
+  if (pattern === 'PREFIXED') return `${word(type)} ${exact(name)}* (${t('sec_prefix')})`;
   if (name === '*') return `${word(type)} * (${t('sec_every')})`;
-  return type === 'CLUSTER' && name === CLUSTER ? word(type) : `${word(type)} ${name}`;
+  return type === 'CLUSTER' && name === CLUSTER ? word(type) : `${word(type)} ${exact(name)}`;
 }
 
 export function describe(acl) {
@@ -90,10 +93,14 @@ export function taskOptions(data) {
 
 /** Returns the preview of a dialog that adds or removes ACLs. `values(data)` returns null while the form is incomplete. */
 export function preview(verb, values) {
+  let shown = null;
+  const ask = given => get('security/acls/' + verb, given);
   return {
     values,
+    unchanged: async () => JSON.stringify(await ask(shown.given)) === JSON.stringify(shown.change),
     async load(given) {
-      const {total, acls, warnings, locksOut} = await get('security/acls/' + verb, given);
+      shown = {given, change: await ask(given)};
+      const {total, acls, warnings, locksOut} = shown.change;
       return h(
         'div',
         {class: 'acl-preview'},
@@ -132,7 +139,7 @@ function changeDialog(verb, {title, button, fields, values, isComplete = () => t
 const userField = principal =>
   field(t('sec_principal'), {name: 'user', required: true, value: principal ? userArgument(principal) : null});
 const hostField = () => field(t('sec_from'), {name: 'host', placeholder: '10.0.0.0/8'});
-const hostOf = data => data.get('host').trim() || '*';
+const hostOf = data => data.get('host') || '*';
 
 /** Grants the permissions for tasks such as reading a topic. */
 export function grant(principal, done) {

@@ -4,7 +4,7 @@ import {h, fill, moment} from '../dom.js';
 import {commandLine, option} from '../dialog.js';
 import {get, inTurn} from '../net.js';
 import {t, addWords} from '../words.js';
-import {listTable} from './listing.js';
+import {listState, listTable} from './listing.js';
 
 addWords({
   en: {
@@ -31,15 +31,31 @@ addWords({
   },
 });
 
-export function open(main) {
+export function open(main, {values}) {
   const body = h('div', {class: 'card'}, t('loading'));
   const [user, resource, until] = ['search', 'search', 'datetime-local'].map(type => h('input', {type}));
+  const listing = listState('audit', values, search);
+  /** Returns the filters in the form. The time is in milliseconds, so that a link means the same in every time zone. */
+  const typed = () => ({
+    user: user.value.trim(),
+    resource: resource.value.trim(),
+    until: until.value && String(Math.max(0, Date.parse(until.value))),
+  });
+  const wanted = () => Object.fromEntries(Object.keys(typed()).map(name => [name, listing.values()[name] ?? '']));
+
+  function search() {
+    const query = wanted();
+    user.value = query.user;
+    resource.value = query.resource;
+    until.value = query.until && moment(Number(query.until)).slice(0, 16).replace(' ', 'T');
+    load();
+  }
+
   const load = inTurn(async () => {
-    const query = {user: user.value.trim(), resource: resource.value.trim()};
-    if (until.value) query.until = Math.max(0, Date.parse(until.value));
+    const query = wanted();
     try {
       const log = await get('audit', query);
-      const options = Object.entries(query).map(([name, value]) => option('--' + name, String(value)));
+      const options = Object.entries(query).map(([name, value]) => option('--' + name, value));
       fill(
         body,
         log.missingBrokers.length > 0 &&
@@ -49,7 +65,7 @@ export function open(main) {
               [[t('time')], [t('client')], [t('au_change')], [t('au_broker'), 'num minor']],
               log.entries.toReversed().map(e => [moment(e.timeMs).slice(0, 19), e.client, e.change, String(e.broker)]),
             )
-          : h('p', {class: 'empty'}, t('au_none')),
+          : log.missingBrokers.length === 0 && h('p', {class: 'empty'}, t('au_none')),
         log.truncated && h('p', {class: 'soft'}, t('au_truncated')),
         h('p', {class: 'soft'}, h('code', {}, commandLine('audit', options))),
       );
@@ -59,7 +75,8 @@ export function open(main) {
   });
   const onsubmit = event => {
     event.preventDefault();
-    load();
+    if (JSON.stringify(typed()) === JSON.stringify(wanted())) load();
+    else listing.set(typed());
   };
   main.append(
     h('div', {class: 'head'}, h('h1', {}, t('audit'))),
@@ -73,6 +90,6 @@ export function open(main) {
     ),
     body,
   );
-  load();
-  return {beat() {}};
+  search();
+  return {beat() {}, turn: listing.turn};
 }

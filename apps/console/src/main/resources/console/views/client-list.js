@@ -208,7 +208,7 @@ export function open(main, {argument, values, state}) {
     tab('', 'cl_activity'),
     tab('/metrics', 'cl_pushed'),
   );
-  const view = argument === 'metrics' ? pushed.open(main, {state, tabs}) : openList(main, values, tabs);
+  const view = argument === 'metrics' ? pushed.open(main, {values, state, tabs}) : openList(main, values, tabs);
   return {
     ...view,
     beat(now, changed) {

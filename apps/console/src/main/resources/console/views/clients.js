@@ -6,6 +6,7 @@ import {get, post, inTurn} from '../net.js';
 import {t} from '../words.js';
 import {blockTable} from './blocks.js';
 import {age} from './lag.js';
+import {listState} from './listing.js';
 
 const EVERY_MS = 3000;
 const MS = n => (n === undefined ? '–' : t('ms', {n: n < 10 ? n.toFixed(1) : Math.round(n)}));
@@ -21,26 +22,12 @@ function told(labels, which) {
     .map(([name, value]) => name + ' ' + value);
 }
 
-export function open(main, {state, tabs}) {
+export function open(main, {values, state, tabs}) {
   const body = h('div', {class: 'stack'}, t('loading'));
-  let filter = '';
+  const listing = listState('clients/metrics', values, () => load());
   let asked = 0;
   main.append(
-    h(
-      'div',
-      {class: 'head'},
-      h('h1', {}, t('clients')),
-      h('span', {class: 'grow'}),
-      h('input', {
-        type: 'search',
-        placeholder: t('filter'),
-        'aria-label': t('filter'),
-        oninput: e => {
-          filter = e.target.value.trim();
-          load();
-        },
-      }),
-    ),
+    h('div', {class: 'head'}, h('h1', {}, t('clients')), h('span', {class: 'grow'}), listing.filter),
     tabs,
     body,
   );
@@ -48,7 +35,7 @@ export function open(main, {state, tabs}) {
   const load = inTurn(async () => {
     asked = Date.now();
     try {
-      list(await get('clients', {filter}));
+      list(await get('clients', {filter: listing.values().filter}));
     } catch (failure) {
       renew(body, h('p', {class: 'badtext'}, t('failed', {why: failure.message})));
     }
@@ -70,6 +57,7 @@ export function open(main, {state, tabs}) {
 
   function list({nodes, most}) {
     const all = nodes.flatMap(({node, clients}) => clients.map(c => ({...c, node})));
+    const missing = (state.pulse?.brokers ?? []).filter(({id, live}) => live && !nodes.some(({node}) => node === id));
     all.sort((a, b) => a.client.localeCompare(b.client) || a.instance.localeCompare(b.instance));
     renew(
       body,
@@ -111,12 +99,23 @@ export function open(main, {state, tabs}) {
               ]),
             ),
           )
-        : h('div', {class: 'card empty'}, filter ? t('noclientmatch') : [h('p', {}, t('noclients')), subscription()]),
+        : missing.length === 0 &&
+            h(
+              'div',
+              {class: 'card empty'},
+              listing.values().filter ? t('noclientmatch') : [h('p', {}, t('noclients')), subscription()],
+            ),
+      missing.length > 0 &&
+        h('p', {class: 'warntext'}, t('cl_missing', {brokers: missing.map(({id}) => id).join(', ')})),
       nodes.some(({clients}) => clients.length >= most) ? h('p', {class: 'soft'}, t('mostclients', {n: most})) : null,
     );
   }
 
   return {
+    turn(to) {
+      if (to.argument === 'metrics') listing.show(to.values);
+      return to.argument === 'metrics';
+    },
     async beat() {
       if (Date.now() - asked > EVERY_MS) await load();
     },

@@ -5,6 +5,8 @@ import {h, fill, renew, table, count, moment} from '../dom.js';
 import {get, inTurn, post} from '../net.js';
 import {t, addWords} from '../words.js';
 import {age} from './lag.js';
+import {listState} from './listing.js';
+import {TOPIC_NAME} from './topic-actions.js';
 
 addWords({
   en: {
@@ -56,8 +58,8 @@ export function deletedLink() {
   return h('a', {href: '#/topics?deleted'}, t('deletedtopics'));
 }
 
-export function openDeleted(main) {
-  let filter = '';
+export function openDeleted(main, values) {
+  const listing = listState('topics', values, () => load());
   let stale = false; // the last request failed
   const body = h('div', {class: 'card'}, t('loading'));
   const said = h('span', {role: 'status', class: 'goodtext'});
@@ -70,15 +72,7 @@ export function openDeleted(main) {
       h('h1', {}, t('deletedtopics')),
       said,
       h('span', {class: 'grow'}),
-      h('input', {
-        type: 'search',
-        placeholder: t('filter'),
-        'aria-label': t('filter'),
-        oninput: e => {
-          filter = e.target.value.trim();
-          load();
-        },
-      }),
+      listing.filter,
     ),
     h('div', {class: 'stack'}, body, h('p', {class: 'soft'}, t('deletedhint'))),
   );
@@ -100,6 +94,7 @@ export function openDeleted(main) {
     moment(topic.until),
   ];
   const load = inTurn(async () => {
+    const {filter} = listing.values();
     try {
       const page = await get('deleted', {filter});
       renew(
@@ -122,6 +117,7 @@ export function openDeleted(main) {
   });
 
   return {
+    turn: to => to.values.has('deleted') && listing.turn(to),
     async beat(now, changed) {
       if (changed || stale) await load();
     },
@@ -149,7 +145,7 @@ function restore(topic, done) {
           value: topic.name,
           required: true,
           maxlength: 249,
-          pattern: '[a-zA-Z0-9._\\-]+',
+          pattern: TOPIC_NAME,
           autocomplete: 'off',
         }),
       ),

@@ -10,7 +10,6 @@ import {t} from '../words.js';
  */
 export function open(main, enter, isSessionLost) {
   const error = h('p', {class: 'badtext', role: 'alert'}, isSessionLost && t('sessionlost'));
-  const button = h('button', {class: 'main'}, t('login'));
   const password = h('input', {name: 'password', type: 'password', required: true, autocomplete: 'current-password'});
   const form = h(
     'form',
@@ -18,16 +17,18 @@ export function open(main, enter, isSessionLost) {
       class: 'card stack login',
       onsubmit: async event => {
         event.preventDefault();
-        button.disabled = true;
         try {
           await post('login', Object.fromEntries(new FormData(form)));
           enter();
         } catch (failure) {
-          error.textContent = failure.status === 401 ? t('wrongpassword') : failure.message;
+          error.textContent =
+            failure.status === 401
+              ? t('wrongpassword')
+              : failure.isUncertain && !failure.status
+                ? t('noresponse')
+                : failure.message;
           password.value = '';
           password.focus();
-        } finally {
-          button.disabled = false;
         }
       },
     },
@@ -47,7 +48,7 @@ export function open(main, enter, isSessionLost) {
     ),
     h('label', {class: 'field'}, t('password'), password),
     error,
-    button,
+    h('button', {class: 'main'}, t('login')),
     h('p', {class: 'soft'}, t('loginhint')),
   );
   main.append(form);

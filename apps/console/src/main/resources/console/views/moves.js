@@ -105,7 +105,9 @@ function reasons(m) {
 
 function progress(m) {
   if (!m.adding.length) return '–';
-  const share = m.bytes ? Math.round((100 * m.copied) / m.bytes) : 100;
+  // The size is also 0 if it was not measured.
+  if (!m.bytes) return t('unknown');
+  const share = Math.floor((100 * m.copied) / m.bytes);
   return h(
     'div',
     {},

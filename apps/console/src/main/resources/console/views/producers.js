@@ -81,7 +81,9 @@ export function producersOf(body, topic) {
       const {producers, missingBrokers, truncated} = await get('topic/producers', {topic});
       renew(
         list,
-        producers.length > 0 ? listTable(heads, producers.map(row)) : h('p', {class: 'empty'}, t('pr_none')),
+        producers.length > 0
+          ? listTable(heads, producers.map(row))
+          : missingBrokers.length === 0 && h('p', {class: 'empty'}, t('pr_none')),
         truncated && h('p', {class: 'soft'}, t('pr_truncated')),
         missingBrokers.length > 0 && h('p', {class: 'warntext'}, t('pr_missing', {brokers: missingBrokers.join(', ')})),
       );

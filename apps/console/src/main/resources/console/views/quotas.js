@@ -73,28 +73,26 @@ function parse(key, text) {
   return decimal(value);
 }
 
-/** A limit that is already set cannot be cleared, because `quota set` cannot remove a single limit. */
+const shownLimit = (key, limits) => (key in limits ? editable(key, limits[key]) : '');
+
 function limitFields(isAddress, limits = {}) {
   return Object.keys(LIMITS)
     .filter(key => (key === 'connection_creation_rate') === isAddress)
     .map(key =>
-      field(`${t('sec_' + key)} (${t('sec_unit_' + LIMITS[key].unit)})`, {
-        name: key,
-        required: key in limits,
-        value: key in limits ? editable(key, limits[key]) : null,
-      }),
+      field(`${t('sec_' + key)} (${t('sec_unit_' + LIMITS[key].unit)})`, {name: key, value: shownLimit(key, limits)}),
     );
 }
 
-const givenLimits = data =>
+/** Returns the limits that the user has changed, as [key, text]. The others may have been changed elsewhere meanwhile. */
+const changedLimits = (data, limits) =>
   Object.keys(LIMITS)
-    .map(key => [key, data.get(key)?.trim()])
-    .filter(([, text]) => text);
+    .filter(key => data.has(key) && data.get(key) !== shownLimit(key, limits))
+    .map(key => [key, data.get(key)]);
 
-/** Returns null if a name would be read as an option or as the default. */
+/** Returns null if a name would be read as an option or as the default, or if a single limit is removed. */
 function quotaCommand(verb, entity, limits = []) {
   const names = Object.values(entity);
-  return hasOptionLike(...names) || names.includes('*')
+  return hasOptionLike(...names) || names.includes('*') || limits.some(([, text]) => !text)
     ? null
     : [
         'quota',
@@ -104,23 +102,33 @@ function quotaCommand(verb, entity, limits = []) {
       ];
 }
 
-function setDialog(title, fields, entityOf, done) {
+/** Sets the limits in `changes`, and removes those without a text. */
+function alter(entity, changes) {
+  return post('security/quotas/set', {
+    ...entity,
+    ...Object.fromEntries(changes.filter(([, text]) => text).map(([key, text]) => [key, parse(key, text)])),
+    remove: changes.flatMap(([key, text]) => (text ? [] : key)).join(),
+  });
+}
+
+function setDialog(title, fields, entityOf, done, limits = {}) {
   return securityDialog({
     title,
     button: t('sec_save'),
     fields,
-    command: data => quotaCommand('set', entityOf(data), givenLimits(data)),
-    submit: data =>
-      post('security/quotas/set', {
-        ...entityOf(data),
-        ...Object.fromEntries(givenLimits(data).map(([key, text]) => [key, parse(key, text)])),
-      }).then(done),
+    command: data => quotaCommand('set', entityOf(data), changedLimits(data, limits)),
+    async submit(data) {
+      const changes = changedLimits(data, limits);
+      // The broker rejects a new quota without limits.
+      if (changes.length > 0 || Object.keys(limits).length === 0) await alter(entityOf(data), changes);
+      await done();
+    },
   });
 }
 
 function create(done) {
   const fieldsOf = types => [
-    ...types.map(type => field(t('sec_' + type), {name: type, required: true})),
+    ...types.map(type => field(t('sec_' + type), {name: type, required: true, pattern: '.*\\S.*'})),
     ...limitFields(types.includes('ip')),
   ];
   const entityOf = data =>
@@ -151,7 +159,8 @@ function create(done) {
 }
 
 function edit({entity, limits}, done) {
-  setDialog(describe(entity), pair(limitFields('ip' in entity, limits)), () => entity, done);
+  const fields = [pair(limitFields('ip' in entity, limits)), h('p', {class: 'soft'}, t('sec_clearhint'))];
+  setDialog(describe(entity), fields, () => entity, done, limits);
 }
 
 function remove({entity, limits}, done) {
@@ -160,6 +169,10 @@ function remove({entity, limits}, done) {
     danger: true,
     fields: [h('p', {}, t('sec_removequotahint', {entity: describe(entity)})), limitLines(limits)],
     command: () => quotaCommand('remove', entity),
-    submit: () => post('security/quotas/remove', entity).then(done),
+    submit: () =>
+      alter(
+        entity,
+        Object.keys(limits).map(key => [key, '']),
+      ).then(done),
   });
 }

@@ -12,7 +12,8 @@ addWords({
     sec_nomatch: 'Nothing matches the filter.',
     sec_noaccess:
       'You do not have permission to see users, ACLs or quotas. An administrator can grant it with: ./dure acl add USER describe cluster',
-    sec_nocommand: 'There is no equivalent command, because the command line cannot express one of these names.',
+    sec_nocommand:
+      'There is no equivalent command, because the command line cannot express this change or one of its names.',
     sec_usershint:
       'Users whose passwords are stored in the cluster. Users defined in the broker settings or by certificates are not listed.',
     sec_nousers: 'No users yet.',
@@ -29,7 +30,7 @@ addWords({
     sec_allaccess: 'The user will have all permissions because ACLs are disabled.',
     sec_delete: 'Delete',
     sec_deleteuser: 'Delete user',
-    sec_deletehint: 'This deletes the password and the ACLs of {user}.',
+    sec_deletehint: 'This deletes the password and the ACLs of {user}, and its quotas if you may change them.',
     sec_confirmuser: 'Type the user name to confirm',
     sec_aclshint: 'A DENY ACL takes precedence over an ALLOW ACL. Super users are not subject to ACLs.',
     sec_noacls: 'No ACLs.',
@@ -93,6 +94,7 @@ addWords({
     sec_setquota: 'Set a quota',
     sec_edit: 'Edit',
     sec_save: 'Save',
+    sec_clearhint: 'Clear a field to remove its limit.',
     sec_removequota: 'Remove quota',
     sec_removequotahint: 'This removes the following limits of {entity}:',
     sec_default: 'default',
@@ -119,7 +121,7 @@ addWords({
     sec_nomatch: '필터와 일치하는 항목이 없습니다.',
     sec_noaccess:
       '사용자, ACL, 쿼터를 조회할 권한이 없습니다. 관리자가 다음 명령으로 권한을 부여할 수 있습니다: ./dure acl add USER describe cluster',
-    sec_nocommand: '명령줄에서 표현할 수 없는 이름이 있어 같은 작업을 하는 명령이 없습니다.',
+    sec_nocommand: '명령줄에서 표현할 수 없는 변경이나 이름이 있어 같은 작업을 하는 명령이 없습니다.',
     sec_usershint:
       '비밀번호가 클러스터에 저장된 사용자입니다. 브로커 설정이나 인증서로 정의된 사용자는 표시되지 않습니다.',
     sec_nousers: '아직 사용자가 없습니다.',
@@ -136,7 +138,7 @@ addWords({
     sec_allaccess: 'ACL이 비활성화되어 있어 이 사용자는 모든 권한을 갖습니다.',
     sec_delete: '삭제',
     sec_deleteuser: '사용자 삭제',
-    sec_deletehint: '{user}의 비밀번호와 ACL을 삭제합니다.',
+    sec_deletehint: '{user}의 비밀번호와 ACL을 삭제합니다. 쿼터를 변경할 권한이 있으면 쿼터도 삭제합니다.',
     sec_confirmuser: '확인하려면 사용자 이름을 입력하세요',
     sec_aclshint: 'DENY ACL이 ALLOW ACL보다 우선합니다. 슈퍼 유저에게는 ACL이 적용되지 않습니다.',
     sec_noacls: 'ACL이 없습니다.',
@@ -200,6 +202,7 @@ addWords({
     sec_setquota: '쿼터 설정',
     sec_edit: '수정',
     sec_save: '저장',
+    sec_clearhint: '입력란을 비우면 해당 한도가 삭제됩니다.',
     sec_removequota: '쿼터 삭제',
     sec_removequotahint: '{entity}의 다음 한도를 삭제합니다:',
     sec_default: '기본값',

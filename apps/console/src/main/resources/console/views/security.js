@@ -3,6 +3,7 @@
 import {h, fill, renew} from '../dom.js';
 import {get, inTurn} from '../net.js';
 import {t} from '../words.js';
+import {listState} from './listing.js';
 import {pager} from './pager.js';
 import * as users from './users.js';
 import * as acls from './acls.js';
@@ -18,35 +19,18 @@ export function open(main, {argument, values, state}) {
   const buttons = h('div', {class: 'row'});
   const hint = h('p', {class: 'soft'});
   const body = h('div', {class: 'card'}, t('loading'));
-  const principal = values.get('principal');
-  let filter = '';
-  let from = 0;
+  const listing = listState('security/' + encodeURIComponent(argument), values, () => load());
   let failedAt = null;
   let drawn = '';
   main.append(
-    h(
-      'div',
-      {class: 'head'},
-      h('h1', {}, t('security')),
-      h('span', {class: 'grow'}),
-      h('input', {
-        type: 'search',
-        placeholder: t('filter'),
-        'aria-label': t('filter'),
-        oninput: e => {
-          filter = e.target.value.trim();
-          from = 0;
-          load();
-        },
-      }),
-      buttons,
-    ),
+    h('div', {class: 'head'}, h('h1', {}, t('security')), h('span', {class: 'grow'}), listing.filter, buttons),
     tabs,
     hint,
     body,
   );
 
   const load = inTurn(async () => {
+    const {filter, from, principal} = listing.values();
     try {
       const may = await get('security');
       const offered = Object.keys(TABS).filter(name => TABS[name].isOffered(may));
@@ -55,7 +39,7 @@ export function open(main, {argument, values, state}) {
       const page = notice ? null : await get('security/' + name, {filter, from, principal});
       failedAt = null;
       // The metadata also changes for other reasons, and replacing a button could swallow a click.
-      const content = JSON.stringify([may, page, filter]);
+      const content = JSON.stringify([may, page, filter, principal]);
       if (content === drawn) return;
       drawn = content;
       fill(
@@ -82,17 +66,19 @@ export function open(main, {argument, values, state}) {
   function showPage(tab, items, page, context) {
     fill(buttons, tab.buttons(context));
     fill(hint, tab.hint(context));
+    const {filter} = listing.values();
     fill(
       body,
       items.length ? tab.list(items, context) : h('p', {class: 'empty'}, t(filter ? 'sec_nomatch' : tab.empty)),
-      pager(page, start => {
-        from = start;
-        load();
-      }),
+      pager(page, from => listing.set({from})),
     );
   }
 
   return {
+    turn(to) {
+      if (to.argument === argument) listing.show(to.values);
+      return to.argument === argument;
+    },
     async beat(_, changed) {
       // The usage of teams changes without the metadata.
       if (changed || argument === 'teams' || (failedAt !== null && Date.now() - failedAt > RETRY_MS)) await load();

@@ -26,5 +26,5 @@ export function list(teams) {
 }
 
 function usage(used, limit, format) {
-  return (typeof used === 'number' ? format(used) : '?') + (limit ? ' / ' + format(limit) : '');
+  return (typeof used === 'number' ? format(used) : t('unknown')) + (limit ? ' / ' + format(limit) : '');
 }

@@ -10,6 +10,9 @@ addWords({
   en: {
     ta_third:
       'It has three replicas instead of two, so that writes continue on two disks while a broker is offline. To keep two, create it with min.insync.replicas 1 (writes then continue on one disk) or 2 (writes then stop).',
+    ta_recreated: '{topic} was deleted and created again. This page now shows the new topic.',
+    ta_retention: 'Retention',
+    ta_retentionhint: 'A duration with a unit, such as 12h or 7d, or -1 for no limit',
     ta_grow: 'Add partitions',
     ta_count: 'New number of partitions',
     ta_grown: '{topic} now has {n} partitions.',
@@ -33,6 +36,9 @@ addWords({
   ko: {
     ta_third:
       '브로커 하나가 오프라인이어도 디스크 두 개에 계속 쓸 수 있도록 복제본을 두 개 대신 세 개로 만들었습니다. 두 개로 유지하려면 min.insync.replicas를 1(디스크 하나로 계속 쓰기)이나 2(쓰기 중단)로 지정해 생성하세요.',
+    ta_recreated: '{topic} 토픽이 삭제된 뒤 다시 생성되었습니다. 이 페이지는 이제 새 토픽을 표시합니다.',
+    ta_retention: '보존 기간',
+    ta_retentionhint: '12h, 7d처럼 단위가 있는 기간. 제한이 없으면 -1',
     ta_grow: '파티션 추가',
     ta_count: '새 파티션 수',
     ta_grown: '{topic} 토픽의 파티션이 {n}개가 되었습니다.',
@@ -55,15 +61,31 @@ addWords({
   },
 });
 
+/** The pattern of a field for a new topic's name, which the dialog trims. */
+export const TOPIC_NAME = ' *[a-zA-Z0-9._\\-]+ *';
+
 /** Like the other dialogs, calls `done` with a message after the action has succeeded. */
 export function createTopic(done) {
   const values = data => ({
-    topic: data.get('topic').trim(),
+    topic: data.get('topic'),
     partitions: data.get('partitions'),
     replicas: data.get('replicas'),
     'set.cleanup.policy': data.get('cleanup'),
+    'set.retention.ms': data.get('retention') ?? '',
     'set.min.insync.replicas': data.get('minimum'),
   });
+  // A number without a unit would mean milliseconds.
+  const retention = h('input', {
+    name: 'retention',
+    pattern: ' *(-1|[0-9].*[a-z]) *',
+    title: t('ta_retentionhint'),
+    placeholder: t('defaults'),
+    autocomplete: 'off',
+    autocapitalize: 'off',
+  });
+  const onCleanup = ({target}) => {
+    retention.disabled = target.value === 'compact';
+  };
   actionDialog({
     title: t('create'),
     fields: [
@@ -71,7 +93,14 @@ export function createTopic(done) {
         'label',
         {class: 'field'},
         t('name'),
-        h('input', {name: 'topic', required: true, maxlength: 249, pattern: '[a-zA-Z0-9._\\-]+', autocomplete: 'off'}),
+        h('input', {
+          name: 'topic',
+          required: true,
+          maxlength: 249,
+          pattern: TOPIC_NAME,
+          autocomplete: 'off',
+          autocapitalize: 'off',
+        }),
       ),
       h(
         'div',
@@ -94,12 +123,13 @@ export function createTopic(done) {
           t('cleanup'),
           h(
             'select',
-            {name: 'cleanup'},
+            {name: 'cleanup', oninput: onCleanup},
             h('option', {value: ''}, t('delete')),
             h('option', {value: 'compact'}, t('compact')),
           ),
         ),
       ),
+      h('label', {class: 'field'}, t('ta_retention'), retention, h('small', {class: 'soft'}, t('ta_retentionhint'))),
       h(
         'label',
         {class: 'field'},
@@ -115,6 +145,7 @@ export function createTopic(done) {
         option('--partitions', data.get('partitions')),
         option('--replicas', data.get('replicas')),
         option('-c', data.get('cleanup') && 'cleanup.policy=compact'),
+        option('-c', data.get('retention') && `retention.ms=${data.get('retention')}`),
         option('-c', data.get('minimum') && `min.insync.replicas=${data.get('minimum')}`),
       ),
     ],
@@ -126,14 +157,14 @@ export function createTopic(done) {
 }
 
 export function deleteTopic(topic) {
-  actionDialog({
+  const {dialog} = actionDialog({
     title: t('remove'),
     danger: true,
     fields: confirmationField(t('sure', {topic})),
     command: () => ['topic', 'delete', withName(topic)],
     async submit(data) {
       await post('topic/delete', {topic, confirm: data.get('confirm')});
-      location.hash = '#/topics';
+      if (dialog.open) location.hash = '#/topics';
     },
   });
 }
@@ -234,6 +265,10 @@ export function moveReplicas(topic, {p: partition, replicas}, brokers, done) {
       'reassign',
       withName(topic, '--partition', partition, '--to', target(data) || 'BROKERS'),
     ],
+    async unchanged() {
+      const {partitions} = await get('topic', {topic, from: partition});
+      return String(partitions.find(({p}) => p === partition)?.replicas) === String(replicas);
+    },
     async submit(data) {
       await post('topic/reassign', {topic, partition, to: data.get('to')});
       done(t('ta_moved', {name}));

@@ -3,6 +3,7 @@
 import {h, fill, count} from '../dom.js';
 import {get, inTurn} from '../net.js';
 import {t, addWords} from '../words.js';
+import {listState} from './listing.js';
 import {plot} from './plot.js';
 
 addWords({
@@ -31,8 +32,8 @@ const CHART = {
   format: n => t('persecond', {n: n < 10 ? Number(n.toPrecision(2)) : count(n)}),
 };
 
-export function chartOf(body, topic) {
-  let range = UNITS.h;
+export function chartOf(body, topic, values) {
+  const listing = listState(`topics/${encodeURIComponent(topic)}/charts`, values, () => load());
   let loadedAt = 0;
   let selected = null;
   const chart = plot(CHART, time => {
@@ -42,17 +43,7 @@ export function chartOf(body, topic) {
   const holder = h('div', {}, t('loading'));
   const problem = h('p', {class: 'warntext'});
   const buttons = RANGES.map(([n, unit]) =>
-    h(
-      'button',
-      {
-        value: n * UNITS[unit],
-        onclick: () => {
-          range = n * UNITS[unit];
-          load();
-        },
-      },
-      t(unit, {n}),
-    ),
+    h('button', {value: n * UNITS[unit], onclick: () => listing.set({range: n * UNITS[unit]})}, t(unit, {n})),
   );
   body.append(
     h('div', {class: 'ranges', role: 'group', 'aria-label': t('chart_range')}, buttons),
@@ -63,6 +54,7 @@ export function chartOf(body, topic) {
 
   const load = inTurn(async () => {
     loadedAt = Date.now();
+    const range = Number(buttons.find(({value}) => value === listing.values().range)?.value ?? UNITS.h);
     for (const button of buttons) button.setAttribute('aria-pressed', Number(button.value) === range);
     try {
       const {everyMs, intervals, samples} = await get('topic/rates', {topic, range});
@@ -82,6 +74,7 @@ export function chartOf(body, topic) {
     }
   });
   return {
+    turn: listing.show,
     async beat() {
       if (Date.now() - loadedAt > REFRESH_MS) await load();
     },

@@ -79,10 +79,13 @@ function lossOf(loss) {
   ];
 }
 
-function edit(topic, setting, done) {
+/** @param settings all settings, as they are shown */
+function edit(topic, setting, settings, done) {
   const key = setting.name;
-  const values = data =>
-    data.has('unset') ? {topic, key, unset: true} : {topic, key, value: data.get('value').trim()};
+  // The records that one of these settings deletes depend on the others.
+  const relevant = DELETING.includes(key) ? DELETING : [key];
+  const stateOf = all => JSON.stringify(relevant.map(name => all.find(s => s.name === name)?.value));
+  const values = data => (data.has('unset') ? {topic, key, unset: true} : {topic, key, value: data.get('value')});
   const value = h('input', {
     name: 'value',
     value: setting.formatted,
@@ -118,7 +121,8 @@ function edit(topic, setting, done) {
     command: data =>
       data.has('unset')
         ? ['config', 'unset', 'topic', withName(topic), key]
-        : ['config', 'set', 'topic', withName(topic), `${key}=${data.get('value').trim()}`],
+        : ['config', 'set', 'topic', withName(topic), `${key}=${data.get('value')}`],
+    unchanged: async () => stateOf((await get('topic/settings', {topic})).settings) === stateOf(settings),
     async submit(data) {
       await post('topic/settings', values(data));
       done(t(setting.hasEffect || data.has('unset') ? 'ts_saved' : 'ts_stored', {key}));
@@ -132,7 +136,7 @@ export function settingsOf(body, topic, _, page) {
   const content = h('div', {class: 'stack settings'}, t('loading'));
   body.append(content);
 
-  const rows = settings =>
+  const rows = (settings, all) =>
     listTable(
       [[t('setting')], [t('value')], [t('ts_default')], [t('source'), 'minor'], ['', 'num']],
       settings.map(s => [
@@ -146,7 +150,7 @@ export function settingsOf(body, topic, _, page) {
             {
               id: 'edit-' + s.name,
               'aria-label': t('ts_editone', {key: s.name}),
-              onclick: () => edit(topic, s, page.done),
+              onclick: () => edit(topic, s, all, page.done),
             },
             t('ts_edit'),
           ),
@@ -167,9 +171,17 @@ export function settingsOf(body, topic, _, page) {
           'section',
           {class: 'card'},
           h('h2', {}, t('changed')),
-          overrides.length ? rows(overrides) : h('p', {class: 'soft'}, t('alldefaults')),
+          overrides.length ? rows(overrides, settings) : h('p', {class: 'soft'}, t('alldefaults')),
         ),
-        h('section', {class: 'card'}, h('h2', {}, t('ts_inherited')), rows(inherited.filter(s => s.hasEffect))),
+        h(
+          'section',
+          {class: 'card'},
+          h('h2', {}, t('ts_inherited')),
+          rows(
+            inherited.filter(s => s.hasEffect),
+            settings,
+          ),
+        ),
         h(
           'details',
           {
@@ -180,7 +192,7 @@ export function settingsOf(body, topic, _, page) {
             },
           },
           h('summary', {}, t('ts_noeffect', {n: unused.length})),
-          rows(unused),
+          rows(unused, settings),
         ),
       ];
     },

@@ -1,7 +1,8 @@
 // The topics view: the topic list, and a single topic with its records, partitions, groups and settings.
 
 import {h, fill, count, bytes} from '../dom.js';
-import {get, inTurn} from '../net.js';
+import {warnOnPage} from '../dialog.js';
+import {expectOnPage, expectTopic, get, inTurn} from '../net.js';
 import {t, tn} from '../words.js';
 import {groupsOf} from './groups.js';
 import {listState, listTable, reloading} from './listing.js';
@@ -17,7 +18,7 @@ import {schemasOf} from './schemas.js';
 import {producersOf} from './producers.js';
 
 export function open(main, context) {
-  if (context.values.has('deleted')) return openDeleted(main);
+  if (context.values.has('deleted')) return openDeleted(main, context.values);
   return context.argument ? one(main, context) : list(main, context);
 }
 
@@ -134,7 +135,7 @@ const PARTS = {
   settings: settingsOf,
 };
 
-function one(main, {argument, values, state}) {
+function one(main, {argument, values, state, reopen}) {
   const [name, asked] = argument.split('/');
   let may = null;
   let shown = null;
@@ -154,21 +155,28 @@ function one(main, {argument, values, state}) {
     refresh(state, true);
   }
 
-  /** Only permitted tabs are shown and requested. */
+  /** Only permitted tabs are shown and requested. The page and its actions belong to the topic that it first found. */
   const learn = inTurn(async () => {
+    const id = may?.id;
     try {
       may = await get('rights', {topic: name});
     } catch {
       may ??= {read: true}; // the tab displays the error
     }
     if (closed) return;
+    if (id && id !== may.id) {
+      reopen();
+      warnOnPage(t('ta_recreated', {topic: name}));
+      return;
+    }
+    expectOnPage(expectTopic(name, may.id));
     const parts = Object.keys(PARTS).filter(
       each =>
         ({messages: may.read, producers: state.pulse?.may?.cluster !== false, settings: may.settings !== false})[
           each
         ] ?? each !== 'messages',
     );
-    const part = asked in PARTS ? asked : parts[0];
+    const part = Object.hasOwn(PARTS, asked) ? asked : parts[0];
     fill(mirrored, may.mirror && readOnlyNote(may.mirror, state.pulse?.may?.cluster !== false));
     head.permit(may);
     fill(
@@ -181,6 +189,7 @@ function one(main, {argument, values, state}) {
 
   async function refresh(now, changed) {
     if (changed) await learn();
+    if (closed) return;
     head.beat(now, changed);
     await shown?.beat(now, changed, may);
   }

@@ -14,6 +14,8 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.request.ResourcePermission;
 import io.dure.console.records.LocalRecordReader;
+import io.dure.metadata.ConfigResource;
+import io.dure.metadata.MetadataRecord;
 import io.dure.rpc.DeadRecords;
 import io.dure.rpc.PeerRequest;
 import io.dure.rpc.ShareRequest;
@@ -394,6 +396,49 @@ class ConsoleRoutesTest {
     }
 
     assertThat(scene.state()).isEqualTo(before);
+  }
+
+  @Test
+  @Tag("slow")
+  void everyChangeRequiresTheTopicThatItExpects() {
+    for (Sample sample : samples()) {
+      if (sample.request().startsWith("POST")) {
+        var scene = Scene.of(sample, sample.needs());
+        List<Object> before = scene.state();
+        String request =
+            sample.request() + (sample.request().contains("?") ? "&" : "?") + "expect.topic.";
+
+        assertThat(scene.send(request + TOPIC + "=" + scene.deleted.value()))
+            .startsWith("409")
+            .contains("\"code\":\"STALE\"");
+        assertThat(scene.send(request + DELETED + "=" + scene.deleted.value())).startsWith("409");
+        assertThat(scene.state()).isEqualTo(before);
+        assertThat(scene.send(request + TOPIC + "=" + scene.console.broker.topic.value()))
+            .startsWith("200");
+      }
+    }
+  }
+
+  @Test
+  void auditLogNamesTheDrainedBroker() {
+    var scene = new Scene(Set.of(MAINTAIN));
+
+    scene.send("POST broker/drain?broker=2");
+
+    assertThat(scene.console.broker.audited)
+        .singleElement()
+        .asString()
+        .endsWith("brokers.drained=2");
+  }
+
+  @Test
+  void subscriptionWithOtherSettingsIsNotReplaced() {
+    var scene = new Scene(Set.of(ResourcePermission.onCluster(ALTER_CONFIGS)));
+    var all = new ConfigResource(ConfigResource.Kind.CLIENT_METRICS, "all");
+    scene.console.cluster.write(
+        new MetadataRecord.ConfigChanged(all, "interval.ms", Optional.of("60000")));
+
+    assertThat(scene.send("POST clients/subscribe")).startsWith("409").contains("already exists");
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.dure.text.JsonWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A response to an HTTP request.
@@ -47,7 +48,12 @@ public record Response(
    * Creates a JSON error response whose {@code error} field explains what is wrong and what to do.
    */
   public static Response rejected(int status, String error) {
-    String body = new JsonWriter().begin().put("error", error).end().toString();
+    return rejected(status, error, Optional.empty());
+  }
+
+  /** Creates a JSON error response that may also have a {@code code} for programs. */
+  public static Response rejected(int status, String error, Optional<String> code) {
+    String body = new JsonWriter().begin().put("error", error).put("code", code).end().toString();
     return new Response(status, JSON, body.getBytes(StandardCharsets.UTF_8), Map.of(), error);
   }
 }

@@ -22,6 +22,7 @@ import java.io.IOException;
 public final class Api implements Page {
   private final ClusterClient client;
   private final Routes routes;
+  private final Expectations expectations;
 
   /**
    * @param client sends requests as the user
@@ -37,6 +38,7 @@ public final class Api implements Page {
       boolean mayWrite) {
     NodeView visible = permissions.allowsAll() ? nodeView : new VisibleNode(nodeView, permissions);
     this.client = client;
+    this.expectations = new Expectations(visible);
     this.routes =
         new Routes(
             visible,
@@ -60,10 +62,10 @@ public final class Api implements Page {
     Routes.Change change = routes.changes().get(query.path());
     try {
       if (query.isPost() && change != null) {
-        return change.handle(query, client);
+        return change.handle(expectations.verify(query), client);
       }
       return !query.isPost() && read != null
-          ? read.handle(query)
+          ? read.handle(expectations.verify(query))
           : Response.rejected(404, query.method() + " " + query.path() + " is not supported");
     } catch (ClusterClient.Rejected e) {
       return e.response();

@@ -6,12 +6,13 @@ import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
 import io.dure.http.Query;
 import io.dure.http.Response;
+import io.dure.metadata.ConfigResource;
 import io.dure.rpc.ConsoleRequest.Clients;
 import io.dure.text.JsonWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.ConfigResource.Type;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 
 /**
@@ -45,13 +46,24 @@ public record ClientApi(NodeView nodeView) {
     return json.endArray().toString();
   }
 
-  /** Creates or updates the subscription {@code all}, which requests Kafka's standard metrics. */
+  /**
+   * Creates the subscription {@code all}, which requests Kafka's standard metrics. An existing one
+   * is not changed, because the page does not show it.
+   */
   Response subscribe(Query query, ClusterClient client) {
+    Map<String, String> wanted = Map.of("metrics", "org.apache.kafka.", "interval.ms", "10000");
+    var resource = new ConfigResource(ConfigResource.Kind.CLIENT_METRICS, "all");
+    Map<String, String> existing = nodeView.image().configs().of(resource);
+    if (!existing.isEmpty() && !existing.equals(wanted)) {
+      throw new ClusterClient.Rejected(
+          "the subscription all already exists with other settings; change it on the command line");
+    }
     List<AlterableConfig> settings =
-        List.of(
-            new AlterableConfig().setName("metrics").setValue("org.apache.kafka."),
-            new AlterableConfig().setName("interval.ms").setValue("10000"));
-    client.alterConfigs(nodeView.self(), ConfigResource.Type.CLIENT_METRICS, "all", settings);
+        new TreeMap<>(wanted)
+            .entrySet().stream()
+                .map(it -> new AlterableConfig().setName(it.getKey()).setValue(it.getValue()))
+                .toList();
+    client.alterConfigs(nodeView.self(), Type.CLIENT_METRICS, "all", settings);
     return Response.of(Map.of("subscription", "all"));
   }
 }

@@ -88,7 +88,7 @@ final class Routes {
     post("broker/drain", brokers::drain);
     post("broker/undrain", brokers::undrain);
     post("broker/decommission", ALTER, brokers::decommission);
-    post("clients/subscribe", new ClientApi(node)::subscribe);
+    post("clients/subscribe", ALTER_CONFIGS, new ClientApi(node)::subscribe);
 
     var visibleGroups = new VisibleGroups(lag.monitor(), permissions);
     var statistics = new TopicStatistics(node, reader);
@@ -159,7 +159,7 @@ final class Routes {
     post("group/redrive", ofTopic(queues::redrive));
 
     var acls = new AclApi(node, permissions.user());
-    var users = new UserApi(node, acls, permissions.user());
+    var users = new UserApi(node, acls, permissions);
     var quotas = new QuotaApi(node);
     get("security", new SecurityApi(node, permissions, mayWrite)::summary);
     get("security/users", DESCRIBE, users::list);

@@ -74,9 +74,10 @@ record TopicActions(NodeView nodeView, ClusterReader reader, TopicStatistics sta
     new TreeMap<>(query.values())
         .forEach((name, value) -> {
           if (name.startsWith("set.") && !value.isEmpty()) {
+            String key = name.substring(4);
             topic
                 .configs()
-                .add(new CreatableTopicConfig().setName(name.substring(4)).setValue(value));
+                .add(new CreatableTopicConfig().setName(key).setValue(parse(key, value)));
           }
         });
     var request = new CreateTopicsRequestData().setTimeoutMs(CHANGE_TIMEOUT_MS);

@@ -18,6 +18,7 @@ import io.dure.security.ResourceType;
 import io.dure.text.JsonWriter;
 import io.dure.text.JsonWriter.Inline;
 import io.dure.text.Units;
+import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Optional;
 
@@ -33,10 +34,15 @@ record TopicApi(
     return nodeView
         .image()
         .topic(name)
-        .orElseThrow(() -> new ClusterClient.Rejected("topic " + name + " does not exist"));
+        .orElseThrow(() ->
+            ClusterClient.Rejected.of(
+                WireError.UNKNOWN_TOPIC_OR_PARTITION, "topic " + name + " does not exist"));
   }
 
-  /** Returns the operations that the console should offer for a topic, and its partition count. */
+  /**
+   * Returns the operations that the console should offer for a topic, its ID and its partition
+   * count.
+   */
   Response offered(Query query) {
     TopicImage topic = topic(nodeView, query);
     String name = topic.name();
@@ -46,6 +52,7 @@ record TopicApi(
     return Response.json(
         new JsonWriter()
             .begin()
+            .put("id", topic.id().value())
             .put("mirror", mirror)
             .put("read", shows(AclOperation.READ, name))
             .put("write", mayChange && shows(AclOperation.WRITE, name))

@@ -108,7 +108,12 @@ public interface ClusterClient {
 
     /** Returns the rejection for a handler's error. */
     public static Rejected of(WireError error, String reason) {
-      return new Rejected(error.name().endsWith("AUTHORIZATION_FAILED") ? 403 : 409, reason);
+      return of(error.name().endsWith("AUTHORIZATION_FAILED") ? 403 : 409, error.name(), reason);
+    }
+
+    /** Returns a rejection with a {@code code}, by which a page explains it in other languages. */
+    public static Rejected of(int status, String code, String reason) {
+      return new Rejected(reason, Response.rejected(status, reason, Optional.of(code)));
     }
 
     /** Rejects a request that exceeds a quota. A delayed request would occupy a request slot. */

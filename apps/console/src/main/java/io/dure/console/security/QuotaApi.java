@@ -56,11 +56,12 @@ public record QuotaApi(NodeView nodeView) {
     for (QuotaEntity.Part part : quotas.entity().parts()) {
       row.entity().put(part.kind().kafkaName(), part.name().orElse(""));
     }
-    // The values are not rounded, because the page sends them back when the quota is edited.
+    // The values are not rounded, because the page shows them for editing.
     quotas.values().forEach((key, value) -> row.limits().put(key, BigDecimal.valueOf(value)));
     return row;
   }
 
+  /** Sets the given limits, and removes those that {@code remove} lists with commas. */
   public Response set(Query query, ClusterClient client) {
     QuotaEntity entity = entity(query);
     if (entity.parts().stream().anyMatch(it -> it.name().orElse("").length() > MAX_NAME_CHARS)) {
@@ -68,6 +69,13 @@ public record QuotaApi(NodeView nodeView) {
           "a name can have at most %d characters".formatted(MAX_NAME_CHARS));
     }
     Map<String, Optional<Double>> values = new TreeMap<>();
+    for (String key : query.value("remove").map(it -> it.split(",", -1)).orElse(new String[0])) {
+      if (!KEYS.contains(key) || query.value(key).isPresent()) {
+        throw new InvalidQueryException(
+            "remove must list limits that the request does not set, from " + KEYS);
+      }
+      values.put(key, Optional.empty());
+    }
     for (String key : KEYS) {
       query.value(key).ifPresent(text -> values.put(key, Optional.of(number(key, text))));
     }
@@ -85,6 +93,18 @@ public record QuotaApi(NodeView nodeView) {
     return values.isEmpty()
         ? Response.rejected(404, "no such quota; it may have been removed already")
         : alter(client, entity, values);
+  }
+
+  /** Removes the quotas of a user, also those for single client IDs. */
+  void removeOfUser(String name, ClusterClient client) {
+    var user = new QuotaEntity.Part(QuotaEntity.Kind.USER, Optional.of(name));
+    for (Quotas quotas : nodeView.image().quotas().all()) {
+      if (quotas.entity().parts().contains(user)) {
+        Map<String, Optional<Double>> values = new TreeMap<>();
+        quotas.values().keySet().forEach(key -> values.put(key, Optional.empty()));
+        var _ = alter(client, quotas.entity(), values);
+      }
+    }
   }
 
   private Response alter(

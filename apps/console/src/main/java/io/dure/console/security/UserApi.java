@@ -5,6 +5,7 @@ import static io.dure.console.node.ClusterClient.check;
 
 import io.dure.admin.Grant;
 import io.dure.client.ScramKeys;
+import io.dure.console.access.UserPermissions;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.NodeView;
 import io.dure.http.Query;
@@ -15,6 +16,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.team.TeamChange;
 import io.dure.rpc.TeamAdminRequest;
 import io.dure.security.Acl;
+import io.dure.security.AclOperation;
 import io.dure.security.SaslText;
 import io.dure.security.ScramMechanism;
 import java.util.List;
@@ -28,7 +30,7 @@ import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
  * Lists, creates and deletes the users whose passwords are stored in the cluster, with the rules of
  * {@code dure user}. No message or response contains a password.
  */
-public record UserApi(NodeView nodeView, AclApi aclApi, ConsoleUser user) {
+public record UserApi(NodeView nodeView, AclApi aclApi, UserPermissions permissions) {
   /** The longest name with which a user can log in to the console. */
   private static final int MAX_NAME_CHARS = 255;
 
@@ -90,13 +92,13 @@ public record UserApi(NodeView nodeView, AclApi aclApi, ConsoleUser user) {
     response.results().forEach(it -> check(it.errorCode(), it.errorMessage(), ""));
   }
 
-  /** Deletes a user's credentials and then its ACLs. */
+  /** Deletes a user's credentials, then its ACLs and, if that is permitted, its quotas. */
   public Response delete(Query query, ClusterClient client) {
     String name = query.required("user");
     if (!query.isConfirmed(name)) {
       throw new InvalidQueryException("type the name of the user to confirm the deletion");
     }
-    if (user.principal().equals(principal(name))) {
+    if (permissions.user().principal().equals(principal(name))) {
       return Response.rejected(
           409,
           "cannot delete %s, because you are logged in as that user; log in as another user"
@@ -120,6 +122,9 @@ public record UserApi(NodeView nodeView, AclApi aclApi, ConsoleUser user) {
         .ifPresent(it -> client.send(it, RESPONSE_TIMEOUT_MS));
     if (!acls.isEmpty()) {
       aclApi.delete(client, acls);
+    }
+    if (permissions.showsOnCluster(AclOperation.ALTER_CONFIGS)) {
+      new QuotaApi(nodeView).removeOfUser(name, client);
     }
     return Response.of(Map.of("deleted", name));
   }

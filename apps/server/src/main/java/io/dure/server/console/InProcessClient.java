@@ -50,7 +50,8 @@ public record InProcessClient(
                     });
     return (R)
         response.orElseThrow(() ->
-            new Rejected(
+            Rejected.of(
+                WireError.REQUEST_TIMED_OUT,
                 "the request to broker %d timed out; its outcome is unknown"
                     .formatted(node.value())));
   }
@@ -65,7 +66,10 @@ public record InProcessClient(
         request,
         response -> outcome.complete(() -> response),
         rejection -> outcome.complete(failure(rejected(rejection))));
-    Supplier<R> timeout = failure(new Rejected("the request timed out; its outcome is unknown"));
+    Supplier<R> timeout =
+        failure(
+            Rejected.of(
+                WireError.REQUEST_TIMED_OUT, "the request timed out; its outcome is unknown"));
     return outcome.completeOnTimeout(timeout, timeoutMs, TimeUnit.MILLISECONDS).join().get();
   }
 

@@ -1,5 +1,6 @@
 package io.dure.broker.audit;
 
+import io.dure.config.BalanceKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,9 +34,11 @@ public final class ConfigChanges {
           "group");
 
   private record Resource(byte type, String name) {
-    /** Only topics and groups have no secrets among their settings. */
+    /** Omits a value that may be a secret, which those of topics, groups and balancing are not. */
     String assignment(String key, @Nullable String value) {
-      return type == TOPIC || type == GROUP ? key + "=" + value : key;
+      boolean isBalancing =
+          BalanceKeys.KEYS.settings().stream().anyMatch(it -> it.key().equals(key));
+      return type == TOPIC || type == GROUP || isBalancing ? key + "=" + value : key;
     }
 
     @Override
