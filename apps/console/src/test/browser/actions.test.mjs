@@ -161,16 +161,16 @@ export default async function ({page, broker, check, until, capture, doubleClick
   await page.getByLabel('Before').fill('2099-01-02T03:04');
   await button('Search').click();
   await page.waitForURL(/until=/);
-  await page.reload();
-  await shows('a reload keeps the filters of the audit log', `audit --resource ${TOPIC} --until`);
+  await page.locator('#to-groups').click();
+  await page.getByRole('heading', {name: 'Groups'}).waitFor();
+  await page.goBack();
+  await shows('Back restores the filters of the audit log', `audit --resource ${TOPIC} --until`);
   check('and shows them', await page.getByLabel('Before').inputValue() === '2099-01-02T03:04' && await page.getByLabel('Resource').inputValue() === TOPIC);
-  for (const route of ['topics?deleted', 'security/users', 'clients/metrics']) {
-    await go(route);
-    await page.reload();
-    await page.getByLabel('Filter').fill('a?b');
-    await page.waitForURL(/filter=/);
-    await page.reload();
-    check(`a reload keeps the filter of ${route}`, await page.getByLabel('Filter').inputValue() === 'a?b');
+  for (const route of ['topics?deleted&', 'security/users?', 'clients/metrics?']) {
+    await go(route + `filter=${route}`.replace('&', ''));
+    await until(`${route} takes its filter from the URL`, async () => await page.getByLabel('Filter').inputValue() === route.replace('&', ''));
+    await page.getByLabel('Filter').fill('typed');
+    await page.waitForURL(/filter=typed/);
   }
 
   // Redrive
