@@ -298,6 +298,7 @@ async function resending({page, broker, api, sees, check, capture}) {
   await sees('a failure is reported', 'quota exceeded');
   await sees('with the number of copies', 'Sent 2 of 7 to rec-copy.');
   await capture('resend-all');
+  await page.keyboard.press('Shift'); // the next Enter could otherwise count as a double press
   await page.keyboard.press('Enter');
   await page.locator('dialog').waitFor({state: 'detached'});
   const {records} = await api.get('records?topic=rec-copy&key=k&from=earliest');
