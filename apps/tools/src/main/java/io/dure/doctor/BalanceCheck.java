@@ -1,6 +1,5 @@
 package io.dure.doctor;
 
-import io.dure.admin.Drain;
 import io.dure.doctor.Finding.Code;
 import io.dure.doctor.Finding.Severity;
 import io.dure.model.BalanceOutlook;
@@ -66,17 +65,6 @@ public final class BalanceCheck {
         .orElseGet(() ->
             Finding.of(
                 Code.FINDING_UNKNOWN, Severity.LOW, "code", PrintableText.escape(problem.kind())));
-  }
-
-  /** Returns the finding for a drained broker that has stranded partitions. */
-  public static Finding stranded(int broker, Drain drain, Predicate<String> showsTopic) {
-    return new Finding(
-        Code.DRAIN_INCOMPLETE,
-        Severity.MEDIUM,
-        Map.of(
-            "broker", String.valueOf(broker),
-            "count", String.valueOf(drain.stranded().size()),
-            "partitions", drain.names(showsTopic)));
   }
 
   /**

@@ -3,7 +3,6 @@ package io.dure.cli.cluster;
 import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
-import io.dure.admin.Drain;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterView;
 import io.dure.cli.terminal.CommandException;
@@ -12,7 +11,7 @@ import io.dure.cli.terminal.Progress;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
-import io.dure.doctor.BalanceCheck;
+import io.dure.doctor.Drain;
 import io.dure.doctor.Finding;
 import io.dure.doctor.FindingTexts;
 import io.dure.model.BalanceOutlook;
@@ -248,7 +247,7 @@ public final class BrokerCommand {
                     ClusterView.read(admin, true),
                     BalanceView.read(cluster.connection().dureAdmin()));
             if (drain.leads() > 0 && drain.leads() == drain.stranded().size()) {
-              Finding finding = BalanceCheck.stranded(broker, drain, _ -> true);
+              Finding finding = drain.finding(broker, _ -> true);
               throw new CommandException(
                   FindingTexts.ENGLISH.description(finding)
                       + "\n"

@@ -2,7 +2,6 @@ package io.dure.console.api;
 
 import static io.dure.console.node.ClusterClient.RESPONSE_TIMEOUT_MS;
 
-import io.dure.admin.Drain;
 import io.dure.base.NodeId;
 import io.dure.config.BalanceKeys;
 import io.dure.config.Scope;
@@ -14,6 +13,7 @@ import io.dure.console.node.Drains;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
 import io.dure.doctor.BalanceCheck;
+import io.dure.doctor.Drain;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.metadata.BrokerImage;

@@ -1,6 +1,5 @@
 package io.dure.console.node;
 
-import io.dure.admin.Drain;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -11,6 +10,7 @@ import io.dure.doctor.BackupCheck;
 import io.dure.doctor.BalanceCheck;
 import io.dure.doctor.Checkup;
 import io.dure.doctor.ClientCheck;
+import io.dure.doctor.Drain;
 import io.dure.doctor.Finding;
 import io.dure.doctor.Finding.Code;
 import io.dure.doctor.Finding.Severity;
@@ -144,7 +144,7 @@ final class Diagnosis {
     for (NodeId broker : drained) {
       Drain drain = drains.of(broker);
       if (!drain.stranded().isEmpty()) {
-        findings.add(BalanceCheck.stranded(broker.value(), drain, visibility.topics()));
+        findings.add(drain.finding(broker.value(), visibility.topics()));
       }
     }
     return findings;

@@ -1,7 +1,7 @@
 package io.dure.console.node;
 
-import io.dure.admin.Drain;
 import io.dure.base.NodeId;
+import io.dure.doctor.Drain;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;

@@ -1,7 +1,8 @@
-package io.dure.admin;
+package io.dure.doctor;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -44,5 +45,16 @@ public record Drain(int leads, List<String> stranded) {
     return Stream.concat(shown.stream(), Stream.of("…"))
         .limit(stranded.size() > shown.size() ? shown.size() + 1 : shown.size())
         .collect(Collectors.joining(", "));
+  }
+
+  /** Returns the finding for a drained broker that has stranded partitions. */
+  public Finding finding(int broker, Predicate<String> showsTopic) {
+    return new Finding(
+        Finding.Code.DRAIN_INCOMPLETE,
+        Finding.Severity.MEDIUM,
+        Map.of(
+            "broker", String.valueOf(broker),
+            "count", String.valueOf(stranded.size()),
+            "partitions", names(showsTopic)));
   }
 }
