@@ -55,7 +55,6 @@ import picocli.CommandLine.Command;
 @Command(
     name = "dure",
     mixinStandardHelpOptions = true,
-    versionProvider = VersionCommand.class,
     description = "A Kafka-compatible broker cluster.")
 public final class DureCommand {
   /** The commands, in the order in which the help lists them. */
@@ -175,6 +174,13 @@ public final class DureCommand {
       line.addSubcommand(args[0], named);
     }
     HelpScreen.install(line, DureCommand::headingOf);
+    provideVersion(line);
     return line;
+  }
+
+  /** The standard help options include {@code -V}, but subcommands do not inherit its text. */
+  private static void provideVersion(CommandLine command) {
+    command.getCommandSpec().versionProvider(new VersionCommand());
+    command.getSubcommands().values().forEach(DureCommand::provideVersion);
   }
 }
