@@ -1,6 +1,7 @@
 package io.dure.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.rpc.RegistryQuery;
 import io.dure.rpc.RegistryRequest;
@@ -117,6 +118,34 @@ class BuiltInSchemasTest {
 
     assertThat(HexFormat.of().formatHex(value)).isEqualTo("00000000020002");
     assertThat(decoder.decode(value)).isEqualTo(new Decoded(2, "AVRO", "\"M\""));
+  }
+
+  @Test
+  void numberSelectsTheOnlyIdOrSubjectWithThatName() {
+    add("a-value", "AVRO", "\"int\"");
+    add("2024", "AVRO", "\"long\"");
+    add("2025-value", "AVRO", "\"float\"");
+    add("4", "AVRO", "\"double\"");
+
+    assertThat(List.of("1", "2024", "2025", "4")).map(this::idOf).containsExactly(1, 2, 3, 4);
+    assertThat(queries)
+        .as("lookups that can be denied")
+        .noneMatch(RegistryQuery.GetVersion.class::isInstance);
+  }
+
+  @Test
+  void numberThatIsBothAnIdAndASubjectNeedsAPrefix() {
+    add("a-value", "AVRO", "\"int\"");
+    add("1", "AVRO", "\"long\"");
+
+    assertThatThrownBy(() -> idOf("1")).hasMessageContaining("write id:1 or subject:1");
+    assertThat(idOf("id:1")).isEqualTo(1);
+    assertThat(idOf("subject:1")).isEqualTo(2);
+  }
+
+  private int idOf(String name) {
+    return ByteBuffer.wrap(SchemaEncoder.named(decoder, RecordPart.VALUE, name).encode("1"))
+        .getInt(1);
   }
 
   @Test

@@ -42,17 +42,15 @@ public final class SchemaEncoder {
    * Returns an encoder for Confluent's wire format.
    *
    * @param name a schema ID, or a subject or a topic for its latest version; may be followed by
-   *     {@code #} and the name of a Protobuf message
+   *     {@code #} and the name of a Protobuf message. A number may be preceded by {@code id:} or
+   *     {@code subject:}
    */
   public static SchemaEncoder named(RegistryDecoder registry, RecordPart part, String name) {
     String[] names = name.split("#", 2);
     return attempt(
         "cannot use the schema " + name,
         () -> {
-          int id =
-              names[0].matches("\\d{1,9}")
-                  ? Integer.parseInt(names[0])
-                  : registry.latest(names[0], part);
+          int id = idOf(registry, part, names[0]);
           int start = SchemaId.SHORT_PREFIX;
           RecordSchema schema =
               registry.entry(new SchemaId(SchemaId.Kind.CONTENT, id, start)).schema();
@@ -62,6 +60,36 @@ public final class SchemaEncoder {
           var template = new Payload(part, prefix.array(), start, HeaderLookup.NONE);
           return new SchemaEncoder(id, schema, template, Optional.empty());
         });
+  }
+
+  /** A number may be an ID or the name of a subject. A guess could encode with the wrong schema. */
+  private static int idOf(RegistryDecoder registry, RecordPart part, String name)
+      throws IOException, DecodingException {
+    if (name.matches("id:\\d{1,9}")) {
+      return Integer.parseInt(name.substring("id:".length()));
+    } else if (!name.matches("\\d{1,9}")) {
+      return registry.latest(name.replaceFirst("^subject:(?=\\d+$)", ""), part);
+    }
+    int id = Integer.parseInt(name);
+    int ofSubject;
+    try {
+      ofSubject = registry.latest(name, part);
+    } catch (DecodingException _) {
+      return id; // the user sees no such subject
+    }
+    try {
+      var _ = registry.entry(new SchemaId(SchemaId.Kind.CONTENT, id, SchemaId.SHORT_PREFIX));
+    } catch (DecodingException.NotRegistered _) {
+      return ofSubject;
+    } catch (DecodingException.Denied _) {
+      // The ID exists.
+    }
+    if (ofSubject != id) {
+      throw new DecodingException(
+          "it is both a schema ID and the name of a subject or topic; write id:%1$s or subject:%1$s"
+              .formatted(name));
+    }
+    return id;
   }
 
   /**
