@@ -50,6 +50,7 @@ import io.dure.model.RestoreOptions;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupRequest;
+import io.dure.rpc.CheckPermissions;
 import io.dure.rpc.ClientAdminRequest;
 import io.dure.rpc.CollectDiagnostics;
 import io.dure.rpc.MirrorAdminRequest;
@@ -183,6 +184,7 @@ final class AdminExamples {
         of(_ -> new AdminRequest.ListJoinTokens(), alter),
         of(_ -> new CollectDiagnostics(SELF), alter),
         of(_ -> new DescribePassword("ann"), describe),
+        of(_ -> new CheckPermissions(List.of(CheckPermissions.Item.onTopic(READ, TOPIC)))),
         of(AdminExamples::rotatePassword, alter),
         of(_ -> new AdminRequest.RevokeJoinToken("0123456789abcdef", Optional.empty()), alter),
         of(_ -> new AdminRequest.DescribeAuthorities(), describe),

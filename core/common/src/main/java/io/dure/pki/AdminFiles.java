@@ -23,6 +23,12 @@ public record AdminFiles(
   public static final String DIRECTORY = "client";
   public static final String PROPERTIES = "admin.properties";
   public static final String ADMIN = "admin";
+  private static final String ENVIRONMENT = "admin.env";
+  private static final String KCAT = ADMIN + KcatConfig.SUFFIX;
+  private static final String CERTIFICATE = "ca.pem";
+
+  /** The names of all files. */
+  public static final List<String> NAMES = List.of(PROPERTIES, ENVIRONMENT, KCAT, CERTIFICATE);
 
   /**
    * Writes the files, replacing existing ones.
@@ -31,7 +37,7 @@ public record AdminFiles(
    */
   public void write(Path data, Path location) throws IOException {
     Path directory = data.resolve(DIRECTORY);
-    Path certificate = location.resolve(DIRECTORY).resolve("ca.pem");
+    Path certificate = location.resolve(DIRECTORY).resolve(CERTIFICATE);
     var login =
         new ClientLogin(
             bootstrap,
@@ -44,10 +50,9 @@ public record AdminFiles(
             true,
             registry);
     PrivateFiles.createDirectory(directory);
-    PrivateFiles.write(directory.resolve("ca.pem"), caCertificate);
-    PrivateFiles.write(directory.resolve("admin.env"), login.environment(certificate));
-    PrivateFiles.write(
-        directory.resolve(ADMIN + KcatConfig.SUFFIX), KcatConfig.of(login, certificate));
+    PrivateFiles.write(directory.resolve(CERTIFICATE), caCertificate);
+    PrivateFiles.write(directory.resolve(ENVIRONMENT), login.environment(certificate));
+    PrivateFiles.write(directory.resolve(KCAT), KcatConfig.of(login, certificate));
     PrivateFiles.write(directory.resolve(PROPERTIES), login.properties());
   }
 

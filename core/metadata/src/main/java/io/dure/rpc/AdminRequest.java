@@ -20,6 +20,7 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
         TeamAdminRequest,
         PasswordAdminRequest,
         CollectDiagnostics,
+        CheckPermissions,
         RegistryRequest,
         AdminRequest.NodeRequest,
         AdminRequest.DescribeLagHistory,

@@ -2,6 +2,7 @@ package io.dure.rpc;
 
 import io.dure.codec.Id;
 import io.dure.wire.AdminFrame;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -14,6 +15,16 @@ import java.util.Optional;
 public sealed interface RegistryRequest<R> extends AdminRequest<R> {
   /** The version number that selects the highest live version. */
   int LATEST = -1;
+
+  /** Returns the topic whose ACLs apply to a subject. */
+  static String topicOf(String subject) {
+    for (String suffix : List.of("-key", "-value")) {
+      if (subject.endsWith(suffix) && subject.length() > suffix.length()) {
+        return subject.substring(0, subject.length() - suffix.length());
+      }
+    }
+    return subject;
+  }
 
   @Id(AdminFrame.READ_REGISTRY)
   record ReadRegistry(RegistryQuery query) implements RegistryRequest<RegistryResponse> {}

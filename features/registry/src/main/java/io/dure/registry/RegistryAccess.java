@@ -53,7 +53,7 @@ final class RegistryAccess {
   }
 
   private static Optional<Denial> denial(Access access, AclOperation operation, String subject) {
-    return Denial.of(access, operation, ResourceType.TOPIC, Requests.topicOf(subject));
+    return Denial.of(access, operation, ResourceType.TOPIC, RegistryRequest.topicOf(subject));
   }
 
   /** Returns the denial for a response with which the core has refused access. */
@@ -78,7 +78,7 @@ final class RegistryAccess {
    */
   static boolean isOwn(String subject, RegistryRequest<?> request, Access access) {
     return Requests.subjectOf(request).equals(Optional.of(subject))
-        || (access.allowsQuietly(WRITE, ResourceType.TOPIC, Requests.topicOf(subject))
+        || (access.allowsQuietly(WRITE, ResourceType.TOPIC, RegistryRequest.topicOf(subject))
             && !access.allowsQuietly(WRITE, ResourceType.TOPIC, "*"));
   }
 

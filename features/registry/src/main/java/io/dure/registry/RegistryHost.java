@@ -11,9 +11,9 @@ import io.dure.metadata.RegistryTopic;
 import io.dure.registry.core.Registry;
 import io.dure.registry.core.Registry.Command;
 import io.dure.registry.core.Registry.Reply;
-import io.dure.registry.core.Requests;
 import io.dure.rpc.PeerRequest.CallRegistry;
 import io.dure.rpc.PeerRequest.CallRegistry.Response;
+import io.dure.rpc.RegistryRequest;
 import io.dure.rpc.RegistryStatus;
 import io.dure.runtime.partition.api.Partitions.LeadershipListener;
 import io.dure.runtime.partition.api.Partitions.LedPartition;
@@ -75,7 +75,7 @@ final class RegistryHost implements LeadershipListener {
             call.user().map(it -> it.principal() + " " + it.host()).orElse(""),
             it ->
                 access.allowsQuietly(
-                    AclOperation.DESCRIBE, ResourceType.TOPIC, Requests.topicOf(it)),
+                    AclOperation.DESCRIBE, ResourceType.TOPIC, RegistryRequest.topicOf(it)),
             it -> RegistryAccess.isOwn(it, call.request(), access),
             cluster.nowMs() + RegistryCall.QUEUE_WAIT_MS),
         reply ->

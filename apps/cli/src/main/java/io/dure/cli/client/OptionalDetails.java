@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
@@ -55,6 +57,22 @@ public final class OptionalDetails {
         .map(configs -> configs.get(broker))
         .map(config -> config.get(key))
         .map(ConfigEntry::value);
+  }
+
+  /** Returns the effective settings of a topic. */
+  public static Optional<Map<String, String>> topicSettings(Admin admin, String topic)
+      throws InterruptedException {
+    var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    return await(admin.describeConfigs(List.of(resource)).all())
+        .map(configs -> configs.get(resource))
+        .map(OptionalDetails::values);
+  }
+
+  /** Returns the settings that have a value. */
+  public static Map<String, String> values(Config config) {
+    return config.entries().stream()
+        .filter(it -> it.value() != null)
+        .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
   }
 
   /** Returns the usage of the tiered ones among these topics. Kafka has none. */

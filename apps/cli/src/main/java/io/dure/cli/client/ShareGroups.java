@@ -5,6 +5,10 @@ import static io.dure.text.ProgramName.DURE;
 import io.dure.admin.Position;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.CommandWords;
+import io.dure.cli.terminal.Plural;
+import io.dure.config.ShareGroupKeys;
+import io.dure.rpc.CheckPermissions.Item;
+import io.dure.security.AclOperation;
 import io.dure.text.SimilarName;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -130,6 +134,67 @@ public final class ShareGroups {
     }
     offsets.values().removeIf(Objects::isNull);
     return offsets;
+  }
+
+  /** Returns the number of unfinished records by topic, which is empty if it is unknown. */
+  public static Map<String, Optional<Long>> lags(
+      Map<TopicPartition, SharePartitionOffsetInfo> offsets) {
+    var lags = new TreeMap<String, Optional<Long>>();
+    offsets.forEach((partition, offset) -> {
+      if (offset != null) {
+        lags.merge(
+            partition.topic(), offset.lag(), (a, b) -> a.flatMap(sum -> b.map(it -> sum + it)));
+      }
+    });
+    return lags;
+  }
+
+  /** Describes what is lost if a queue stops reading a topic in which it has this lag. */
+  public static Optional<String> forgotten(String topic, Optional<Long> lag) {
+    String records =
+        lag.map(it -> Plural.count(it, "unfinished record"))
+            .orElse("an unknown number of unfinished records");
+    return lag.equals(Optional.of(0L))
+        ? Optional.empty()
+        : Optional.of("forgets %s in %s".formatted(records, topic));
+  }
+
+  /** Describes the records that these queues would forget. */
+  public static List<String> lossesOfDeletion(Admin admin, List<String> queues)
+      throws InterruptedException {
+    var losses = new ArrayList<String>();
+    for (String queue : queues) {
+      Map<String, Optional<Long>> lags;
+      try {
+        lags = lags(offsets(admin, queue));
+      } catch (ExecutionException _) {
+        lags = Map.of("its topics", Optional.empty());
+      }
+      lags.forEach((topic, lag) ->
+          forgotten(topic, lag).ifPresent(it -> losses.add("deleting queue " + queue + " " + it)));
+    }
+    return losses;
+  }
+
+  /** Returns the permissions that {@link #start} requires. */
+  public static List<Item> toStart(String group, Collection<String> topics) {
+    var permissions = new ArrayList<>(List.of(Item.onGroup(AclOperation.READ, group)));
+    topics.forEach(it -> permissions.add(Item.onTopic(AclOperation.READ, it)));
+    return permissions;
+  }
+
+  /** Returns the permissions that the author of a queue's dead letters requires. */
+  public static List<Item> toWriteDeadLetters(
+      Map<String, String> settings, Collection<String> topics) {
+    String target = ShareGroupKeys.DEAD_LETTER_TOPIC.get(settings);
+    if (target.isEmpty()) {
+      return List.of();
+    }
+    var permissions = new ArrayList<>(List.of(Item.onTopic(AclOperation.WRITE, target)));
+    if (ShareGroupKeys.DEAD_LETTER_COPY.get(settings)) {
+      topics.forEach(it -> permissions.add(Item.onTopic(AclOperation.READ, it)));
+    }
+    return permissions;
   }
 
   /** Returns those of the topics in which the group has no start offset. */

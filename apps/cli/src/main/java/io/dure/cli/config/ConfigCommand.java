@@ -5,15 +5,14 @@ import static io.dure.text.ProgramName.DURE;
 
 import io.dure.admin.RecordLoss;
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.Consequences;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.TopicNames;
 import io.dure.cli.terminal.CommandException;
-import io.dure.cli.terminal.Confirmation;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.SettingText;
 import io.dure.cli.terminal.SettingWarnings;
-import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
@@ -206,8 +205,7 @@ public final class ConfigCommand {
 
     @Mixin TopicNames topics = new TopicNames();
 
-    @Option(names = "--yes", description = "Do not ask before a change that removes records.")
-    boolean yes;
+    @Mixin Consequences consequences = new Consequences();
 
     /** The past participle of the change, for the output. */
     abstract String verb();
@@ -242,24 +240,17 @@ public final class ConfigCommand {
                       + Plural.count(names.size(), "topic")
                       + ": "
                       + String.join(", ", names));
-          alter(admin, target.kind(), names, changes, true);
         }
         Map<String, RecordLoss> losses =
             new RetentionPreview(target, example.views(), _ -> changes)
                 .estimate(admin, names, cluster)
                 .losses();
-        if (!losses.isEmpty() && !topics.isRegex) {
+        List<String> lasting = new ArrayList<>(RetentionPreview.warnings(losses));
+        lasting.addAll(ShorterPeriods.of(target, example.views(), changes));
+        if (topics.isRegex || consequences.isDryRun() || !lasting.isEmpty()) {
           alter(admin, target.kind(), names, changes, true); // a rejected change loses nothing
         }
-        List<String> warnings =
-            new ArrayList<>(SettingWarnings.print(RetentionPreview.warnings(losses)));
-        if (!losses.isEmpty()) {
-          cluster.settings().announceFallback();
-          if (!yes && StandardStreams.isInteractive()) {
-            Confirmation.require("Deleted records cannot be restored. Apply the change?");
-          }
-        }
-        alter(admin, target.kind(), names, changes, false);
+        List<String> warnings = new ArrayList<>(lasting);
         List<String> keys =
             changes.stream()
                 .filter(change -> change.opType() == OpType.SET)
@@ -283,6 +274,10 @@ public final class ConfigCommand {
         if (topics.isRegex) {
           json.put("topics", names);
         }
+        if (!consequences.confirm(cluster, lasting, json)) {
+          return 0;
+        }
+        alter(admin, target.kind(), names, changes, false);
         String changed = topics.isRegex ? Plural.count(names.size(), "topic") : target.toString();
         cluster
             .format()

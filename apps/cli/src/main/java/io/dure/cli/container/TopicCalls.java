@@ -55,12 +55,13 @@ final class TopicCalls {
   }
 
   static Function<Cluster, List<Step>> delete(ToolArguments arguments) throws UnsupportedCall {
-    return changed(arguments).andThen(names -> runUnlessEmpty(List.of("topic", "delete"), names));
+    return changed(arguments)
+        .andThen(names -> runUnlessEmpty(List.of("topic", "delete", "--yes"), names));
   }
 
   static Function<Cluster, List<Step>> grow(ToolArguments arguments) throws UnsupportedCall {
     List<String> command =
-        List.of("topic", "add-partitions", "--to=" + arguments.required("--partitions"));
+        List.of("topic", "add-partitions", "--yes", "--to=" + arguments.required("--partitions"));
     return changed(arguments)
         .andThen(names -> names.stream().map(name -> run(command, List.of(name))).toList());
   }

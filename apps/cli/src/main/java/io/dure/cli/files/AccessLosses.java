@@ -2,9 +2,13 @@ package io.dure.cli.files;
 
 import io.dure.admin.AclChange;
 import io.dure.cli.client.AclSyntax;
-import io.dure.cli.files.ObservedClients.Use;
+import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.security.AclTransition;
 import io.dure.cli.security.AclView;
 import io.dure.cli.security.AuthorizerSettings;
+import io.dure.cli.security.DeadLetterAuthors;
+import io.dure.cli.security.ObservedClients;
+import io.dure.cli.security.ObservedClients.Use;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.AclSet;
@@ -24,21 +28,14 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/**
- * States which clients a plan would lock out. A permission is in use if the brokers have seen a use
- * that the ACLs allow now, and would deny afterward.
- */
+/** States which clients a plan would lock out. A use that is unknown counts as a loss. */
 final class AccessLosses {
   private static final int MAX_SHOWN = 3;
 
-  private final AclSet before;
-  private final AclSet after;
-  private final Authorizer rules;
+  private final AclTransition transition;
 
   AccessLosses(AclSet before, AclSet after, Authorizer rules) {
-    this.before = before;
-    this.after = after;
-    this.rules = rules;
+    transition = new AclTransition(before, after, rules);
   }
 
   static void add(Plan plan, AclSection acls, UserSection users)
@@ -69,23 +66,21 @@ final class AccessLosses {
     });
     for (AclChange.Warning warning :
         Stream.concat(adding.warnings().stream(), removing.warnings().stream()).toList()) {
-      String resource = AclSyntax.resource(warning.acl().resource());
-      if (warning.kind() == AclChange.Kind.CLOSES) {
-        Objects.requireNonNull(acls.added.get(warning.acl()))
-            .loses("closes " + resource + ", which is now open to all users");
-      } else if (warning.kind() == AclChange.Kind.OPENS) {
-        Objects.requireNonNull(acls.removed.get(warning.acl()))
-            .loses("opens " + resource + " to all users");
-      }
+      var changes = warning.kind() == AclChange.Kind.CLOSES ? acls.added : acls.removed;
+      AclTransition.effectOnOthers(warning)
+          .ifPresent(it -> Objects.requireNonNull(changes.get(warning.acl())).loses(it));
     }
     if (restrictions.isEmpty() && users.removed.isEmpty()) {
       return;
     }
     var losses = new AccessLosses(before, removing.after(), rules);
-    List<Use> ofQueues = ObservedClients.deadLetterWrites(plan.state);
+    ClusterOptions cluster = plan.state.cluster;
+    var queues = DeadLetterAuthors.read(plan.state.admin, cluster.timeoutMs);
     var observed = new HashMap<String, ObservedClients>();
     Function<String, ObservedClients> observe =
-        it -> observed.computeIfAbsent(it, _ -> ObservedClients.read(plan.state, it, ofQueues));
+        it ->
+            observed.computeIfAbsent(
+                it, _ -> ObservedClients.read(cluster, it, queues, cluster.timeoutMs));
     restrictions.forEach((change, list) ->
         losses.ofRestriction(change, list, observe.apply(list.getFirst().principal())));
     users.removed.forEach((name, change) -> {
@@ -100,12 +95,9 @@ final class AccessLosses {
    * @param acls the ALLOW ACLs that the change removes, or the DENY ACL that it adds
    */
   void ofRestriction(Change change, List<Acl> acls, ObservedClients clients) {
-    List<String> broken =
-        clients.uses().stream()
-            .filter(use -> acls.stream().anyMatch(it -> covers(it, use)) && isLost(use))
-            .map(Use::text)
-            .toList();
-    List<Use> lost = acls.stream().flatMap(AccessLosses::operations).filter(this::isLost).toList();
+    List<String> broken = transition.broken(acls, clients).stream().map(Use::text).toList();
+    List<Use> lost =
+        acls.stream().flatMap(AccessLosses::operations).filter(transition::isLost).toList();
     boolean isDenial = acls.getFirst().permission() == PermissionType.DENY;
     if (broken.isEmpty() && lost.isEmpty() && !isDenial) {
       change.consequences.add("the user's permissions stay the same");
@@ -114,7 +106,7 @@ final class AccessLosses {
     boolean isTracked =
         acls.stream()
             .flatMap(AccessLosses::operations)
-            .filter(it -> isDenial || isLost(it))
+            .filter(it -> isDenial || transition.isLost(it))
             .allMatch(AccessLosses::isTracked);
     Optional<String> gap =
         clients
@@ -136,23 +128,6 @@ final class AccessLosses {
               change.consequences.add(
                   "not used in the last " + Units.formatDuration(clients.durationMs())));
     }
-  }
-
-  private static boolean covers(Acl acl, Use use) {
-    return acl.resource().type() == use.type()
-        && acl.resource().covers(use.name())
-        && (acl.operation() == AclOperation.ALL || acl.operation() == use.operation());
-  }
-
-  private boolean isLost(Use use) {
-    return isAllowed(use, before) && !isAllowed(use, after);
-  }
-
-  private boolean isAllowed(Use use, AclSet acls) {
-    return rules
-        .permissionsOf(use.principal(), use.host(), acls)
-        .decide(use.operation(), use.type(), use.name())
-        .allowed();
   }
 
   /** Returns an example of each operation that the ACL names. */

@@ -5,6 +5,7 @@ import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterView;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.client.RequiredAccess;
+import io.dure.cli.client.ShareGroups;
 import io.dure.cli.security.AclView;
 import io.dure.config.TopicKeys;
 import io.dure.security.Acl;
@@ -233,18 +234,7 @@ final class ClusterState {
       try {
         settings = own(each.getValue().get(), ConfigSource.DYNAMIC_GROUP_CONFIG);
         int members = Objects.requireNonNull(groups.get(name)).get().members().size();
-        var lags = new TreeMap<String, Optional<Long>>();
-        offsets
-            .partitionsToOffsetInfo(name)
-            .get()
-            .forEach((partition, offset) -> {
-              if (offset != null) {
-                lags.merge(
-                    partition.topic(),
-                    offset.lag(),
-                    (a, b) -> a.flatMap(sum -> b.map(it -> sum + it)));
-              }
-            });
+        var lags = ShareGroups.lags(offsets.partitionsToOffsetInfo(name).get());
         result.found().put(name, new Queue(true, members, settings, lags));
       } catch (ExecutionException e) {
         if (e.getCause() instanceof GroupIdNotFoundException) {

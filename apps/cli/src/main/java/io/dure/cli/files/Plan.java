@@ -1,10 +1,16 @@
 package io.dure.cli.files;
 
+import io.dure.cli.client.OwnPermissions;
+import io.dure.rpc.CheckPermissions.Item;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.LongConsumer;
@@ -37,6 +43,10 @@ final class Plan {
   final Set<String> warnings = new LinkedHashSet<>();
   private final List<Step<?>> steps = new ArrayList<>();
   private final List<Step<?>> removals = new ArrayList<>();
+  private final Map<Change, Set<Item>> required = new LinkedHashMap<>();
+
+  /** The client files that have been written for new users. */
+  final List<Path> clientFiles = new ArrayList<>();
 
   Plan(ClusterState state, Ownership ownership, Mode mode) {
     this.state = state;
@@ -73,6 +83,13 @@ final class Plan {
     }
   }
 
+  /** Like {@link #requireOnCluster}, but for a topic or group. {@link #validate} checks it. */
+  void require(Change change, Item permission) {
+    if (mode != Mode.SHOW && includes(change)) {
+      required.computeIfAbsent(change, _ -> new LinkedHashSet<>()).add(permission);
+    }
+  }
+
   /** Reports the prefixes under which a listing may be incomplete. */
   void rejectHidden(String section, Set<String> hidden) {
     ownership
@@ -88,7 +105,8 @@ final class Plan {
   }
 
   /** Sends the validate-only requests, and adds their rejections to the changes. */
-  void validate() throws InterruptedException {
+  void validate() throws ExecutionException, InterruptedException {
+    checkPermissions();
     for (Step<?> step : steps) {
       step.validate((change, failure) -> {
         if (mode == Mode.SHOW && failure.orElse(null) instanceof AuthorizationException) {
@@ -99,6 +117,20 @@ final class Plan {
         }
       });
     }
+  }
+
+  private void checkPermissions() throws ExecutionException, InterruptedException {
+    Optional<Set<Item>> missing =
+        OwnPermissions.missing(
+            state.cluster, required.values().stream().flatMap(Set::stream).toList());
+    if (missing.isEmpty()) {
+      warnings.add("these brokers cannot check the permissions for queues in advance");
+      return;
+    }
+    required.forEach((change, permissions) ->
+        permissions.stream()
+            .filter(missing.get()::contains)
+            .forEach(it -> change.reject("the change requires " + OwnPermissions.describe(it))));
   }
 
   /** Fails if a change cannot be made. A plan only shows why a removal could not. */

@@ -3,6 +3,7 @@ package io.dure.cli.files;
 import static io.dure.text.Json.object;
 
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.security.ClientFiles;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.SettingWarnings;
@@ -94,8 +95,12 @@ final class PlanOptions {
                 "changes",
                 plan.changes.stream().map(Change::json).toList(),
                 "warnings",
-                List.copyOf(plan.warnings)),
-            text);
+                List.copyOf(plan.warnings),
+                "clientFiles",
+                plan.clientFiles),
+            plan.clientFiles.isEmpty()
+                ? text
+                : ClientFiles.describe(plan.clientFiles) + "\n" + text);
   }
 
   static String need(long count, String option) {

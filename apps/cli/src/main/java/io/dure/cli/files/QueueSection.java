@@ -18,6 +18,8 @@ import io.dure.config.Setting;
 import io.dure.config.Settings;
 import io.dure.config.ShareGroupKeys;
 import io.dure.config.ShareKeys;
+import io.dure.rpc.CheckPermissions.Item;
+import io.dure.security.AclOperation;
 import io.dure.text.Units;
 import java.util.List;
 import java.util.Map;
@@ -174,6 +176,7 @@ final class QueueSection {
           if (!wanted.topics().contains(topic) && plan.ownership.of("queues", name).isPresent()) {
             Change change = remove(plan, name, wanted.at(), actual, Set.of(topic));
             change.fields.add(new Change.Field("topic", Optional.of(topic), Optional.empty()));
+            plan.require(change, Item.onTopic(AclOperation.READ, topic));
             removals.add(
                 change, () -> admin.deleteShareGroupOffsets(name, Set.of(topic)).all().get());
           }
@@ -225,6 +228,7 @@ final class QueueSection {
               "topics",
               Optional.of(actual.lags().keySet().toString()).filter(_ -> actual.exists()),
               Optional.of(wanted.topics().toString())));
+      ShareGroups.toStart(name, fresh).forEach(it -> plan.require(change, it));
       starts.add(
           change, () -> start(plan.state, name, fresh, wanted.settings().getOrDefault(START, "")));
     }
@@ -235,9 +239,17 @@ final class QueueSection {
           change,
           Alteration.of(ConfigResource.Type.GROUP, name, Change.differences(before, after)));
     }
+    if (Change.differences(before, after).stream().anyMatch(QueueSection::setsAuthor)) {
+      ShareGroups.toWriteDeadLetters(after, wanted.topics())
+          .forEach(it -> plan.require(change, it));
+    }
     if (actual.exists() && before.containsKey(DEAD_LETTERS) && !after.containsKey(DEAD_LETTERS)) {
       change.loses("records that are rejected will no longer be kept as dead letters");
     }
+  }
+
+  private static boolean setsAuthor(Change.Field field) {
+    return field.to().isPresent() && List.of(DEAD_LETTERS, COPY).contains(field.key());
   }
 
   private static void start(ClusterState state, String queue, List<String> topics, String reset)
@@ -258,16 +270,10 @@ final class QueueSection {
     if (queue.members() > 0) {
       change.reject("it has active members; stop its workers first");
     }
+    plan.require(change, Item.onGroup(AclOperation.DELETE, name));
     for (String topic : topics) {
-      Optional<Long> lag = queue.lags().getOrDefault(topic, Optional.empty());
-      if (!lag.equals(Optional.of(0L))) {
-        change.loses(
-            "forgets %s in %s"
-                .formatted(
-                    lag.map(it -> Plural.count(it, "unfinished record"))
-                        .orElse("an unknown number of unfinished records"),
-                    topic));
-      }
+      ShareGroups.forgotten(topic, queue.lags().getOrDefault(topic, Optional.empty()))
+          .ifPresent(change::loses);
     }
     return change;
   }

@@ -7,12 +7,14 @@ import io.dure.cli.client.PendingSchemas;
 import io.dure.cli.client.SchemaFile;
 import io.dure.cli.files.Change.Action;
 import io.dure.cli.terminal.SettingWarnings;
+import io.dure.rpc.CheckPermissions.Item;
 import io.dure.rpc.RegistryQuery;
 import io.dure.rpc.RegistryRequest;
 import io.dure.rpc.RegistryResponse;
 import io.dure.rpc.RegistryResponse.Entry;
 import io.dure.rpc.RegistrySchema;
 import io.dure.rpc.RegistrySchema.Reference;
+import io.dure.security.AclOperation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -186,6 +188,7 @@ final class SchemaSection {
               latest.isEmpty() ? Action.CREATE : Action.UPDATE, "schema", subject, wanted.at());
       if (hasNewLevel) {
         change.fields.add(new Change.Field(COMPATIBILITY, level, wanted.level()));
+        plan.require(change, onSubject(AclOperation.ALTER_CONFIGS, subject));
         registrations.add(change, () -> registry.setLevel(subject, wanted.level()));
       }
       if (equal.isEmpty()) {
@@ -198,6 +201,7 @@ final class SchemaSection {
                 : PendingSchemas.check(registry, subject, schema);
         problems.forEach(change::reject);
         pending.put(subject, schema);
+        plan.require(change, onSubject(AclOperation.WRITE, subject));
         registrations.add(change, () -> registry.register(subject, schema));
       }
     }
@@ -224,6 +228,7 @@ final class SchemaSection {
         change.fields.add(
             new Change.Field("version", Optional.of(it.toString()), Optional.empty())));
     change.loses(UNKNOWN_USE);
+    plan.require(change, onSubject(AclOperation.DELETE, subject));
     var request = new RegistryRequest.DeleteSchemas(subject, version, false);
     deletions.add(
         change,
@@ -233,6 +238,10 @@ final class SchemaSection {
                 .connection()
                 .registry()
                 .send(request, RegistryResponse.Numbers.class));
+  }
+
+  private static Item onSubject(AclOperation operation, String subject) {
+    return Item.onTopic(operation, RegistryRequest.topicOf(subject));
   }
 
   /** Returns the latest version of each subject; none if the cluster has no built-in registry. */

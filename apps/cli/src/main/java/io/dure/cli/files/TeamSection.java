@@ -4,11 +4,11 @@ import static io.dure.text.Json.object;
 
 import io.dure.admin.TeamClient;
 import io.dure.cli.files.Change.Action;
+import io.dure.cli.security.TeamCommand;
 import io.dure.metadata.team.Team;
 import io.dure.metadata.team.TeamChange;
 import io.dure.metadata.team.TopicRule;
 import io.dure.rpc.TeamReport;
-import io.dure.text.Bytes;
 import io.dure.text.Units;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -127,7 +127,7 @@ final class TeamSection {
         changes.put(name, change);
         TeamReport report = before.get(name);
         if (report != null) {
-          addStorageLoss(change, report, wanted);
+          TeamCommand.storageLoss(report, wanted).ifPresent(change::loses);
         }
       }
     }
@@ -142,21 +142,6 @@ final class TeamSection {
         .filter(it -> !it.name().equals(team.name()) && it.overlaps(team))
         .map(it -> "Its prefix overlaps %s of team %s.".formatted(it.prefix(), it.name()))
         .findFirst();
-  }
-
-  private static void addStorageLoss(Change change, TeamReport report, Team wanted) {
-    long limit = wanted.limits().storageBytes().orElse(Long.MAX_VALUE);
-    if (limit >= report.team().limits().storageBytes().orElse(Long.MAX_VALUE)) {
-      return;
-    }
-    Optional<Long> stored = report.usage().map(it -> it.storedBytes());
-    if (stored.orElse(0L) >= limit) {
-      change.loses(
-          "the team stores %s, so its writes will be rejected"
-              .formatted(Bytes.text(stored.orElseThrow())));
-    } else if (report.partitions() > 0 && (stored.isEmpty() || !report.isUsageComplete())) {
-      change.loses("the team's writes may be rejected, because its size is unknown");
-    }
   }
 
   private static Map<String, String> shown(Team team) {

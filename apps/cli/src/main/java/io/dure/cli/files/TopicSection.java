@@ -3,6 +3,7 @@ package io.dure.cli.files;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.files.Change.Action;
 import io.dure.cli.files.SettingValues.Alteration;
+import io.dure.cli.topic.TopicLosses;
 import io.dure.config.Scope;
 import io.dure.config.TopicKeys;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
@@ -141,7 +143,7 @@ final class TopicSection {
                           .values();
                   return it -> results.get(it.name());
                 }));
-    var losses = new TopicLosses(plan.state);
+    var losses = new TopicLosses(plan.state.cluster, admin);
 
     locations.forEach((name, at) -> {
       Declared wanted = declared.get(name);
@@ -165,14 +167,16 @@ final class TopicSection {
                 Map.of(), fields(wanted.partitions(), wanted.replicas(), wanted.settings())));
         var topic =
             new NewTopic(name, wanted.partitions(), wanted.replicas().map(Integer::shortValue));
-        losses.ofCreation(change);
+        losses.ofCreation(name);
         creations.add(change, topic.configs(wanted.settings()), wanted.partitions().orElse(10));
       } else {
         update(plan, name, wanted, actual, alterations, additions, losses);
       }
     });
     remove(plan, losses);
-    losses.estimate();
+    Map<String, List<String>> lost = losses.estimate();
+    Stream.concat(changes.stream(), removed.values().stream())
+        .forEach(it -> lost.getOrDefault(it.name, List.of()).forEach(it::loses));
   }
 
   private void update(
@@ -210,15 +214,14 @@ final class TopicSection {
           Alteration.of(
               ConfigResource.Type.TOPIC, name, Change.differences(settings, wanted.settings()));
       alterations.add(change, alteration);
-      losses.ofSettings(change, alteration.operations());
+      losses.ofSettings(name, alteration.operations());
     }
     int total = wanted.partitions().orElse(actual.partitions());
     if (total > actual.partitions()) {
       additions.add(
           change, Map.entry(name, NewPartitions.increaseTo(total)), total - actual.partitions());
       losses.ofNewPartitions(
-          change,
-          wanted.settings().getOrDefault(TopicKeys.CLEANUP_POLICY.key(), "").contains("compact"));
+          name, TopicKeys.CLEANUP_POLICY.in(wanted.settings()).map(it -> it.contains("compact")));
     } else if (total < actual.partitions()) {
       change.reject("partitions cannot be removed; write partitions: " + actual.partitions());
     }
@@ -250,7 +253,7 @@ final class TopicSection {
         change.reject("the change requires DELETE on the topic");
       }
       deletions.add(change, topic.name(), actual.partitions());
-      losses.ofDeletion(change);
+      losses.ofDeletion(topic.name());
     }
   }
 

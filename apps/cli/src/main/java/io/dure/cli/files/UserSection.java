@@ -90,7 +90,7 @@ final class UserSection {
                 change.fields.add(
                     new Change.Field("files", Optional.empty(), Optional.of(it.toString()))));
         validate(plan, creator, user, mechanisms, change);
-        creations.add(change, () -> creator.create(user, mechanisms));
+        creations.add(change, () -> plan.clientFiles.addAll(creator.create(user, mechanisms)));
       }
     }
     Step<Step.Task> deletions = plan.removal(Step.oneByOne());

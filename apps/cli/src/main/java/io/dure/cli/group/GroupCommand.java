@@ -4,6 +4,7 @@ import static io.dure.text.ProgramName.DURE;
 
 import io.dure.admin.Total;
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.Consequences;
 import io.dure.cli.client.DeletionResult;
 import io.dure.cli.client.DescribedGroup;
 import io.dure.cli.client.OptionalDetails;
@@ -237,9 +238,19 @@ public final class GroupCommand {
     @Parameters(paramLabel = "GROUP", arity = "1..*", description = "Groups to delete.")
     List<String> names = List.of();
 
+    @Mixin Consequences consequences = new Consequences();
+
     @Override
     public Integer call() throws Exception {
       try (Admin admin = cluster.connection().majorityAdmin()) {
+        // The request deletes a group of any type.
+        List<String> queues =
+            ShareGroups.availableNames(admin, OptionalDetails.timeoutMs(cluster)).stream()
+                .filter(names::contains)
+                .toList();
+        if (!consequences.confirm(cluster, ShareGroups.lossesOfDeletion(admin, queues))) {
+          return 0;
+        }
         new DeletionResult(
                 names,
                 admin.deleteConsumerGroups(Set.copyOf(names)).deletedGroups(),

@@ -112,8 +112,8 @@ public final class ProfileCommand {
       }
       print(
           object("name", name, "file", file.toString()),
-          "saved profile %s; select it with --profile %s, or make it the default with %s profile use %s"
-              .formatted(name, name, DURE, name));
+          "saved profile %s in %s; select it with --profile %s, or make it the default with %s profile use %s"
+              .formatted(name, file, name, DURE, name));
     }
   }
 

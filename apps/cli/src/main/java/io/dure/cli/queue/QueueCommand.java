@@ -3,6 +3,7 @@ package io.dure.cli.queue;
 import static io.dure.text.ProgramName.DURE;
 
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.Consequences;
 import io.dure.cli.client.DeletionResult;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.ShareGroups;
@@ -110,6 +111,8 @@ public final class QueueCommand {
     @Parameters(paramLabel = "GROUP", arity = "1..*", description = "Queues to delete.")
     List<String> names = List.of();
 
+    @Mixin Consequences consequences = new Consequences();
+
     @Override
     public RequiredAccess requiredAccess() {
       return access(names);
@@ -125,6 +128,9 @@ public final class QueueCommand {
         // The request deletes a group of any type.
         for (String name : names) {
           ShareGroups.requireNoConsumerGroup(admin, name);
+        }
+        if (!consequences.confirm(cluster, ShareGroups.lossesOfDeletion(admin, names))) {
+          return 0;
         }
         new DeletionResult(
                 names,

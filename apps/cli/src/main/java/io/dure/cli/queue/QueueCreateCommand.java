@@ -4,14 +4,20 @@ import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
 import io.dure.admin.Position;
+import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.OptionalDetails;
+import io.dure.cli.client.OwnPermissions;
 import io.dure.cli.client.Positions;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.ShareGroups;
 import io.dure.cli.client.Topics;
 import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.SettingWarnings;
 import io.dure.cli.terminal.TerminalOutput;
+import io.dure.config.ShareGroupKeys;
+import io.dure.rpc.CheckPermissions.Item;
+import io.dure.security.Author;
 import io.dure.text.Json;
 import io.dure.text.ShellWord;
 import io.dure.text.Units;
@@ -19,9 +25,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
@@ -29,6 +37,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -89,9 +98,15 @@ final class QueueCreateCommand implements Callable<Integer>, RequiredAccess.Know
               "queue " + group + " does not exist yet; name the topics that it reads with --topic");
         }
       }
-      List<TopicPartition> fresh =
-          ShareGroups.partitions(admin, ShareGroups.newTopics(admin, group, topics));
-      Map<String, String> settings = configure(admin);
+      Set<String> started = ShareGroups.lags(ShareGroups.offsets(admin, group)).keySet();
+      List<String> added = topics.stream().filter(it -> !started.contains(it)).distinct().toList();
+      List<TopicPartition> fresh = ShareGroups.partitions(admin, added);
+      if (options.start.isPresent() && added.isEmpty()) {
+        warn(
+            "--start applies only to topics that are new to the queue; %s queue reset moves it in the others"
+                .formatted(DURE));
+      }
+      Map<String, String> settings = configure(admin, started, added);
       if (!fresh.isEmpty()) {
         Position start =
             QueueSettingOptions.position(
@@ -105,8 +120,13 @@ final class QueueCreateCommand implements Callable<Integer>, RequiredAccess.Know
     }
   }
 
-  /** Stores the settings, and returns all of the group's own settings. */
-  private Map<String, String> configure(Admin admin)
+  /**
+   * Stores the settings, and returns all of the group's own settings.
+   *
+   * @param started the topics that the queue already reads
+   * @param added the topics that are new to it
+   */
+  private Map<String, String> configure(Admin admin, Set<String> started, List<String> added)
       throws ExecutionException, InterruptedException {
     Map<String, String> settings = new TreeMap<>(ShareGroups.overrides(admin, group));
     Map<String, String> changes = options.changes(group, settings, prefix(admin));
@@ -114,20 +134,61 @@ final class QueueCreateCommand implements Callable<Integer>, RequiredAccess.Know
     deadLetterTopic =
         Optional.ofNullable(settings.get(QueueSettingOptions.DEAD_LETTER_TOPIC))
             .filter(name -> !name.isEmpty());
+    Optional<String> author =
+        ShareGroupKeys.DEAD_LETTER_AUTHOR
+            .in(settings)
+            .flatMap(Author::parse)
+            .map(it -> AclSyntax.user(it.principal()));
     var resource = new ConfigResource(ConfigResource.Type.GROUP, group);
     if (deadLetterTopic.isPresent()) {
       if (topics.contains(deadLetterTopic.get())) {
         throw new CommandException(
             "a queue cannot read its own dead-letter topic; choose another --dead-letter-topic");
       }
+      // Repeating the whole command makes its user the author, which replaces a deleted one.
+      if (author.isPresent()
+          && !topics.isEmpty()
+          && topics.containsAll(started)
+          && OwnPermissions.hasAll(cluster, ShareGroups.toWriteDeadLetters(settings, topics))) {
+        changes.put(QueueSettingOptions.DEAD_LETTER_TOPIC, deadLetterTopic.get());
+      }
+    }
+    var required =
+        new ArrayList<Item>(added.isEmpty() ? List.of() : ShareGroups.toStart(group, added));
+    boolean setsAuthor = changes.containsKey(QueueSettingOptions.DEAD_LETTER_TOPIC);
+    if (setsAuthor) {
+      required.addAll(ShareGroups.toWriteDeadLetters(settings, started));
+      settings.remove(ShareGroupKeys.DEAD_LETTER_AUTHOR.key());
+    }
+    require(required);
+    if (deadLetterTopic.isPresent()) {
       // An invalid setting must not leave a topic behind.
       Map<String, String> others = new TreeMap<>(changes);
       others.remove(QueueSettingOptions.DEAD_LETTER_TOPIC);
       alter(admin, resource, others, true);
+      if (setsAuthor && author.isPresent() && !author.equals(cluster.settings().loginName())) {
+        warn(
+            "dead letters will be written with the permissions of this command's user instead of those of "
+                + author.get());
+      }
       enable(admin, deadLetterTopic.get());
     }
     alter(admin, resource, changes, false);
     return settings;
+  }
+
+  /** Fails before the first change if a later one would be denied. */
+  private void require(List<Item> permissions) throws ExecutionException, InterruptedException {
+    Set<Item> missing = OwnPermissions.missing(cluster, permissions).orElse(Set.of());
+    if (!missing.isEmpty()) {
+      throw new AuthorizationException(
+          "no changes were made, because the queue requires "
+              + missing.stream().map(OwnPermissions::describe).collect(Collectors.joining(", ")));
+    }
+  }
+
+  private static void warn(String text) {
+    SettingWarnings.print(List.of(text));
   }
 
   /** Returns the brokers' prefix, or the default if the user may not read it. */

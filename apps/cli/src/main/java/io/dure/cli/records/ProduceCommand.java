@@ -106,6 +106,9 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
   /** Empty if the client settings name a partitioner. Used by the input thread. */
   private Optional<ProduceRotation> rotation = Optional.empty();
 
+  /** Empty without {@code --keep-timestamps}. Used by the input thread. */
+  private Optional<ProduceTimestamps> timestamps = Optional.empty();
+
   /** The number of records read so far. Used by the input thread. */
   private long recordCount;
 
@@ -153,6 +156,12 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
         target.requireDeliveryTimes(topicMissing, create);
       } else if (topicMissing) {
         target.createOrWarn(create);
+      }
+      if (input.keepTimestamps) {
+        timestamps =
+            Optional.of(
+                new ProduceTimestamps(
+                    topic, target.settings(), TerminalOutput.standardError()::line));
       }
     }
     RestoringTopics.warnLater(cluster, List.of(topic));
@@ -266,6 +275,10 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
       result.cancel(false);
       return false;
     }
+    Long timestampMs = record.timestampMs();
+    if (timestampMs != null && timestamps.isPresent()) {
+      timestamps.get().check(recordCount, timestampMs, System.currentTimeMillis());
+    }
     int copies = Math.max(1, chosen.size());
     // Only the producer's thread reports successes.
     var written = new ArrayList<RecordMetadata>(copies);
@@ -276,7 +289,7 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
                 new ProducerRecord<>(
                     topic,
                     partitionOf(record, chosen.isEmpty() ? null : chosen.get(i), producer),
-                    record.timestampMs(),
+                    timestampMs,
                     record.key(),
                     record.value(),
                     withDeliveryTime.apply(record.headers())),

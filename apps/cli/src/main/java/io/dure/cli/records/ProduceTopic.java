@@ -9,6 +9,7 @@ import io.dure.cli.terminal.CommandWords;
 import io.dure.cli.terminal.MissingName;
 import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
+import io.dure.config.TopicKeys;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -16,11 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -68,16 +65,12 @@ record ProduceTopic(Admin admin, String name) {
 
   /** Returns empty if the user may not read the topic's settings. */
   Optional<Boolean> isCompacted() throws InterruptedException {
-    return config()
-        .map(config -> config.get(TopicConfig.CLEANUP_POLICY_CONFIG))
-        .map(ConfigEntry::value)
-        .map(policy -> policy.contains(TopicConfig.CLEANUP_POLICY_COMPACT));
+    return settings().map(it -> TopicKeys.CLEANUP_POLICY.get(it).contains("compact"));
   }
 
-  private Optional<Config> config() throws InterruptedException {
-    var resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
-    return OptionalDetails.await(admin.describeConfigs(List.of(resource)).all())
-        .map(configs -> configs.get(resource));
+  /** Returns empty if the topic is missing, or the user may not read its settings. */
+  Optional<Map<String, String>> settings() throws InterruptedException {
+    return OptionalDetails.topicSettings(admin, name);
   }
 
   /**
@@ -114,17 +107,13 @@ record ProduceTopic(Admin admin, String name) {
       create(Map.of(setting, "true"));
       return;
     }
-    Optional<Config> config = config();
+    Optional<Map<String, String>> config = settings();
     if (config.isEmpty()) {
       TerminalOutput.standardError()
           .line(
               "warning: cannot read the settings of %s; the delivery time requires %s=true"
                   .formatted(name, setting));
-    } else if (!config
-        .map(it -> it.get(setting))
-        .map(ConfigEntry::value)
-        .map(Boolean::valueOf)
-        .orElse(false)) {
+    } else if (!Boolean.parseBoolean(config.get().get(setting))) {
       throw new CommandException(
           "topic %s ignores delivery times; enable them with %s config set topic %s %s=true"
               .formatted(name, DURE, CommandWords.last(name), setting));

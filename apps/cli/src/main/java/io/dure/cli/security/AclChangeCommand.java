@@ -6,6 +6,7 @@ import static io.dure.text.ProgramName.DURE;
 import io.dure.admin.AclChange;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.Consequences;
 import io.dure.cli.terminal.CommandException;
 import io.dure.security.Acl;
 import io.dure.security.Authorizer;
@@ -13,6 +14,7 @@ import io.dure.text.ShellWord;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -39,6 +41,7 @@ final class AclChangeCommand {
   static final class Add implements Callable<Integer> {
     @Mixin ClusterOptions cluster = new ClusterOptions();
     @Mixin AclArguments arguments = new AclArguments();
+    @Mixin Consequences consequences = new Consequences();
 
     @Override
     public Integer call() throws Exception {
@@ -48,6 +51,11 @@ final class AclChangeCommand {
       List<Acl> requested = arguments.rules();
       try (Admin admin = cluster.connection().majorityAdmin()) {
         List<Acl> before = AclView.all(admin).rules();
+        if (!consequences.confirm(
+            cluster,
+            new AccessWarnings(cluster, admin).ofAcls(new AclView(before), requested, List.of()))) {
+          return 0;
+        }
         List<Acl> added = add(admin, requested, before);
         List<Acl> existing = requested.stream().filter(rule -> !added.contains(rule)).toList();
         List<String> lines = new ArrayList<>();
@@ -75,9 +83,7 @@ final class AclChangeCommand {
     return missing;
   }
 
-  /**
-   * Returns warnings about permissions that remain denied and about other users who lose access.
-   */
+  /** Returns warnings about permissions that remain denied. */
   static List<String> warnings(Admin admin, List<Acl> before, List<Acl> added)
       throws ExecutionException, InterruptedException {
     Authorizer rules = AuthorizerSettings.read(admin).authorizer();
@@ -85,21 +91,15 @@ final class AclChangeCommand {
   }
 
   private static List<String> warnings(AclChange change) {
-    return change.warnings().stream().map(AclChangeCommand::text).distinct().toList();
+    return change.warnings().stream().flatMap(it -> text(it).stream()).distinct().toList();
   }
 
-  private static String text(AclChange.Warning warning) {
+  private static Optional<String> text(AclChange.Warning warning) {
     String acl = AclSyntax.describe(warning.acl());
-    String resource = AclSyntax.resource(warning.acl().resource());
     return switch (warning.kind()) {
-      case STILL_DENIED -> "Still denied by an ACL that takes precedence: " + acl;
-      case STILL_ALLOWED -> "Still allowed by another ACL: " + acl;
-      case CLOSES ->
-          ("This is the first ACL for %s, which was previously open to all users. Access now"
-                  + " requires an ALLOW ACL.")
-              .formatted(resource);
-      case OPENS ->
-          "This was the last ACL for %s, which is now open to all users.".formatted(resource);
+      case STILL_DENIED -> Optional.of("Still denied by an ACL that takes precedence: " + acl);
+      case STILL_ALLOWED -> Optional.of("Still allowed by another ACL: " + acl);
+      case CLOSES, OPENS -> Optional.empty(); // named before the change
     };
   }
 
@@ -112,6 +112,7 @@ final class AclChangeCommand {
   static final class Remove implements Callable<Integer> {
     @Mixin ClusterOptions cluster = new ClusterOptions();
     @Mixin AclArguments arguments = new AclArguments();
+    @Mixin Consequences consequences = new Consequences();
 
     @Option(names = "--all", description = "Remove all ACLs of this user.")
     boolean all;
@@ -129,6 +130,11 @@ final class AclChangeCommand {
         List<Acl> removed = requested.stream().filter(before.rules()::contains).toList();
         // Read first, because the removal may revoke the permission to read it.
         var rules = new Authorizer(Set.of(), AuthorizerSettings.read(admin).isOpen().orElse(false));
+        if (!removed.isEmpty()
+            && !consequences.confirm(
+                cluster, new AccessWarnings(cluster, admin).ofAcls(before, List.of(), removed))) {
+          return 0;
+        }
         remove(admin, removed);
         if (!removed.isEmpty()) {
           List<String> lines = new ArrayList<>();

@@ -56,13 +56,7 @@ final class ClientFileOptions {
     Path properties = files.properties();
     Path environment = files.environment();
     String file = ShellWord.quote(properties.toString());
-    lines.add(
-        "client files (readable only by you): "
-            + properties
-            + ", "
-            + environment
-            + ", "
-            + files.kcat());
+    lines.add(ClientFiles.describe(files.published()));
     lines.add(("  " + DURE + " %s --command-config %s").formatted(example, file));
     lines.add(
         "  kafka-topics.sh --list --bootstrap-server %s --command-config %s"
@@ -72,6 +66,15 @@ final class ClientFileOptions {
         "  set -a; . %s; set +a    # for programs that read KAFKA_BOOTSTRAP_SERVERS, KAFKA_SASL_USERNAME, …"
             .formatted(
                 ShellWord.quote((environment.getParent() == null ? "./" : "") + environment)));
+    files
+        .caCertificates()
+        .ifPresent(it ->
+            lines.add(
+                "%s and %s refer to %s; if you move them, copy that file too and change the path."
+                    .formatted(
+                        environment.getFileName(),
+                        files.kcat().getFileName(),
+                        it.toAbsolutePath())));
     if (login.isTls() && login.trusted().isEmpty()) {
       lines.add(
           "If the broker certificates are not signed by a public CA, also set"
@@ -83,10 +86,15 @@ final class ClientFileOptions {
   /** Returns the information in {@link #advice} for JSON output. */
   static Map<String, Object> asMap(ClientFiles files, ClientLogin login, boolean isGenerated) {
     return object(
-        "properties", files.isEnabled() ? Optional.of(files.properties()) : Optional.empty(),
-        "environment", files.isEnabled() ? Optional.of(files.environment()) : Optional.empty(),
-        "kcat", files.isEnabled() ? Optional.of(files.kcat()) : Optional.empty(),
+        "properties",
+        files.isEnabled() ? Optional.of(files.properties()) : Optional.empty(),
+        "environment",
+        files.isEnabled() ? Optional.of(files.environment()) : Optional.empty(),
+        "kcat",
+        files.isEnabled() ? Optional.of(files.kcat()) : Optional.empty(),
+        "caCertificates",
+        files.caCertificates(),
         "password",
-            !files.isEnabled() && isGenerated ? Optional.of(login.password()) : Optional.empty());
+        !files.isEnabled() && isGenerated ? Optional.of(login.password()) : Optional.empty());
   }
 }

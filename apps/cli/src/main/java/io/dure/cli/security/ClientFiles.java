@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The files that applications use to connect as a user: {@code NAME.properties} for Kafka's clients
@@ -23,12 +24,13 @@ import java.util.Set;
  * NAME.kcat} for kcat, and {@code NAME-ca.pem} with the CA certificates for those applications. The
  * files are readable only by their owner.
  */
-final class ClientFiles implements AutoCloseable {
+public final class ClientFiles implements AutoCloseable {
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rw-------");
 
   private final boolean isEnabled;
   private final List<Path> prepared = new ArrayList<>();
+  private final List<Path> published = new ArrayList<>();
   private final Path properties;
   private final Path environment;
   private final Path kcat;
@@ -60,6 +62,22 @@ final class ClientFiles implements AutoCloseable {
 
   Path kcat() {
     return kcat;
+  }
+
+  /** Returns the files that have been written. */
+  List<Path> published() {
+    return List.copyOf(published);
+  }
+
+  /** Returns the file of the CA certificates, if it has been written. */
+  Optional<Path> caCertificates() {
+    return Optional.of(caCertificates).filter(published::contains);
+  }
+
+  /** Returns the line that names written files. */
+  public static String describe(List<Path> files) {
+    return "client files (readable only by you): "
+        + files.stream().map(Path::toString).collect(Collectors.joining(", "));
   }
 
   /** Returns whether the given file is the properties file that this object writes. */
@@ -121,6 +139,7 @@ final class ClientFiles implements AutoCloseable {
   void publish() throws IOException {
     for (Path file : prepared) {
       Files.move(temporary(file), file, StandardCopyOption.ATOMIC_MOVE);
+      published.add(file);
     }
     prepared.clear();
   }

@@ -75,8 +75,8 @@ record LocalAdminPassword(Path data) {
         .format()
         .print(
             object("changed", AdminFiles.ADMIN, "client", file.toString()),
-            ("changed the password of admin; existing connections remain open%nclient files"
-                    + " (readable only by you): %s, %s")
-                .formatted(file, file.resolveSibling("admin.env")));
+            "changed the password of admin; existing connections remain open\n"
+                + ClientFiles.describe(
+                    AdminFiles.NAMES.stream().map(file::resolveSibling).toList()));
   }
 }

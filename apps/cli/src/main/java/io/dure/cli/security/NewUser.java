@@ -62,9 +62,11 @@ public record NewUser(String name, Optional<Path> passwordFile, Optional<Path> d
     }
 
     /**
+     * Returns the client files that it has written.
+     *
      * @param mechanisms those for which the user already has credentials
      */
-    public void create(NewUser user, List<String> mechanisms)
+    public List<Path> create(NewUser user, List<String> mechanisms)
         throws ExecutionException, InterruptedException, IOException {
       var users = new ScramUsers(admin);
       try (ClientFiles files = user.files()) {
@@ -76,6 +78,7 @@ public record NewUser(String name, Optional<Path> passwordFile, Optional<Path> d
           files.prepare(login);
           UserPasswordCommand.set(users, login, files);
         }
+        return files.published();
       }
     }
 

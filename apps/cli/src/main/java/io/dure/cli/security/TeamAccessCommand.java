@@ -6,6 +6,7 @@ import static io.dure.text.ProgramName.DURE;
 import io.dure.admin.TeamClient;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.Consequences;
 import io.dure.cli.terminal.CommandException;
 import io.dure.metadata.team.Team;
 import io.dure.metadata.team.TeamChange;
@@ -37,20 +38,42 @@ abstract class TeamAccessCommand implements Callable<Integer> {
       description = "User name, or the principal of a certificate or token, such as CN=app.")
   String user = "";
 
-  /** Makes the change, and returns the lines that describe it. */
-  abstract List<String> change(TeamClient client, TeamReport report, String principal)
-      throws Exception;
+  @Mixin Consequences consequences = new Consequences();
+
+  /**
+   * A request with the ACLs that it adds and removes.
+   *
+   * @param lines the description of the result
+   */
+  record Planned(TeamChange request, List<Acl> added, List<Acl> removed, List<String> lines) {}
+
+  abstract Planned plan(TeamReport report, String principal);
 
   @Override
   public Integer call() throws Exception {
+    cluster.connection().dureAdmin().keepConnection();
     TeamClient client = TeamCommand.client(cluster);
-    List<String> lines = change(client, TeamCommand.find(client, team), AclSyntax.principal(user));
+    Planned change = plan(TeamCommand.find(client, team), AclSyntax.principal(user));
+    if (!consequences.confirm(
+        cluster, AccessWarnings.ofTeam(cluster, change.added, change.removed))) {
+      return 0;
+    }
+    if (!client.change(change.request) && change.request instanceof TeamChange.RemoveMember) {
+      throw new CommandException("%s is not a member of team %s".formatted(user, team));
+    }
     cluster
         .format()
         .print(
             object("team", TeamView.json(TeamCommand.find(client, team))),
-            String.join("\n", lines));
+            String.join("\n", change.lines));
     return 0;
+  }
+
+  private static List<Acl> aclsOfRole(TeamReport report, String principal) {
+    return report.members().stream()
+        .filter(it -> it.principal().equals(principal))
+        .flatMap(it -> it.role().acls(report.team(), principal).stream())
+        .toList();
   }
 
   /** Returns the lines that describe a role. */
@@ -76,10 +99,13 @@ abstract class TeamAccessCommand implements Callable<Integer> {
     String role = "";
 
     @Override
-    List<String> change(TeamClient client, TeamReport report, String principal) throws Exception {
+    Planned plan(TeamReport report, String principal) {
       TeamRole parsed = TeamCommand.parse(role, TeamRole::parse);
-      client.change(new TeamChange.AddMember(team, principal, parsed));
-      return describe(report.team(), principal, parsed);
+      return new Planned(
+          new TeamChange.AddMember(team, principal, parsed),
+          parsed.acls(report.team(), principal),
+          aclsOfRole(report, principal),
+          describe(report.team(), principal, parsed));
     }
   }
 
@@ -89,13 +115,14 @@ abstract class TeamAccessCommand implements Callable<Integer> {
       description = "Remove a user from a team, with the ACLs of its role.")
   static final class Remove extends TeamAccessCommand {
     @Override
-    List<String> change(TeamClient client, TeamReport report, String principal) throws Exception {
-      if (!client.change(new TeamChange.RemoveMember(team, principal))) {
-        throw new CommandException("%s is not a member of team %s".formatted(user, team));
-      }
+    Planned plan(TeamReport report, String principal) {
       List<String> lines =
           new ArrayList<>(List.of("removed %s from team %s".formatted(user, team)));
-      return withRemaining(lines, report.shares(), principal);
+      return new Planned(
+          new TeamChange.RemoveMember(team, principal),
+          List.of(),
+          aclsOfRole(report, principal),
+          withRemaining(lines, report.shares(), principal));
     }
   }
 
@@ -143,13 +170,16 @@ abstract class TeamAccessCommand implements Callable<Integer> {
       description = "Let another user read or write topics of a team. Owners may do this.")
   static final class Share extends OnTopics {
     @Override
-    List<String> change(TeamClient client, TeamReport report, String principal) throws Exception {
+    Planned plan(TeamReport report, String principal) {
       List<Acl> acls = acls(principal);
       if (acls.isEmpty()) {
         throw new CommandException("specify the topics with --read or --write");
       }
-      client.change(new TeamChange.Share(team, acls, false));
-      return acls.stream().map(AclSyntax::describe).toList();
+      return new Planned(
+          new TeamChange.Share(team, acls, false),
+          acls,
+          List.of(),
+          acls.stream().map(AclSyntax::describe).toList());
     }
   }
 
@@ -159,7 +189,7 @@ abstract class TeamAccessCommand implements Callable<Integer> {
       description = "Stop sharing topics with a user; by default, all topics of the team.")
   static final class Unshare extends OnTopics {
     @Override
-    List<String> change(TeamClient client, TeamReport report, String principal) throws Exception {
+    Planned plan(TeamReport report, String principal) {
       List<Acl> shared =
           report.shares().stream().filter(it -> it.principal().equals(principal)).toList();
       List<Acl> acls = acls(principal).isEmpty() ? shared : acls(principal);
@@ -168,11 +198,15 @@ abstract class TeamAccessCommand implements Callable<Integer> {
             "team %1$s has no such share for %2$s; %3$s team show %1$s lists them"
                 .formatted(team, user, DURE));
       }
-      client.change(new TeamChange.Share(team, acls, true));
+
       List<String> lines = new ArrayList<>();
       acls.forEach(it -> lines.add("removed: " + AclSyntax.describe(it)));
-      return withRemaining(
-          lines, shared.stream().filter(it -> !acls.contains(it)).toList(), principal);
+      return new Planned(
+          new TeamChange.Share(team, acls, true),
+          List.of(),
+          acls,
+          withRemaining(
+              lines, shared.stream().filter(it -> !acls.contains(it)).toList(), principal));
     }
   }
 }

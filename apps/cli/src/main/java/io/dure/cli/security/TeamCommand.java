@@ -5,14 +5,18 @@ import static io.dure.text.ProgramName.DURE;
 
 import io.dure.admin.TeamClient;
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.Consequences;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Confirmation;
 import io.dure.cli.terminal.Plural;
+import io.dure.cli.terminal.SettingWarnings;
 import io.dure.doctor.Finding;
 import io.dure.metadata.team.Team;
 import io.dure.metadata.team.TeamChange;
 import io.dure.metadata.team.TopicRule;
 import io.dure.rpc.TeamReport;
+import io.dure.security.Acl;
+import io.dure.text.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -63,6 +67,23 @@ public final class TeamCommand {
     } catch (IllegalArgumentException e) {
       throw new CommandException(String.valueOf(e.getMessage()));
     }
+  }
+
+  /** Describes the effect of a lower storage limit that the team has reached, or may have. */
+  public static Optional<String> storageLoss(TeamReport report, Team wanted) {
+    long limit = wanted.limits().storageBytes().orElse(Long.MAX_VALUE);
+    if (limit >= report.team().limits().storageBytes().orElse(Long.MAX_VALUE)) {
+      return Optional.empty();
+    }
+    Optional<Long> stored = report.usage().map(it -> it.storedBytes());
+    if (stored.orElse(0L) >= limit) {
+      return Optional.of(
+          "the team stores %s, so its writes will be rejected"
+              .formatted(Bytes.text(stored.orElse(0L))));
+    }
+    return report.partitions() > 0 && (stored.isEmpty() || !report.isUsageComplete())
+        ? Optional.of("the team's writes may be rejected, because its size is unknown")
+        : Optional.empty();
   }
 
   /** Sends a definition, and prints it with the rules that existing topics break. */
@@ -130,10 +151,13 @@ public final class TeamCommand {
         description = "Remove the rules for a key, such as replicas. Repeatable.")
     List<String> dropped = List.of();
 
+    @Mixin Consequences consequences = new Consequences();
+
     @Override
     public Integer call() throws Exception {
       TeamClient client = client(cluster);
-      Team before = find(client, name).team();
+      TeamReport report = find(client, name);
+      Team before = report.team();
       List<TopicRule> rules = new ArrayList<>(before.rules());
       for (String key : dropped) {
         if (!rules.removeIf(it -> it.key().equalsIgnoreCase(key) || it.text().equals(key))) {
@@ -141,7 +165,9 @@ public final class TeamCommand {
         }
       }
       Team team = options.applyTo(new Team(name, before.prefix(), rules, before.limits()));
-      return define(cluster, client, Optional.of(before), team);
+      return consequences.confirm(cluster, storageLoss(report, team).stream().toList())
+          ? define(cluster, client, Optional.of(before), team)
+          : 0;
     }
   }
 
@@ -165,6 +191,11 @@ public final class TeamCommand {
       TeamClient client = client(cluster);
       TeamReport report = find(client, name);
       String members = Plural.count(report.members().size(), "member");
+      List<Acl> roles =
+          report.members().stream()
+              .flatMap(it -> it.role().acls(report.team(), it.principal()).stream())
+              .toList();
+      SettingWarnings.print(AccessWarnings.ofTeam(cluster, List.of(), roles));
       if (!isConfirmed && !report.members().isEmpty()) {
         Confirmation.require(
             "Delete team %s, and revoke the permissions of its %s?".formatted(name, members));

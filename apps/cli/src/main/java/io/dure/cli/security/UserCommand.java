@@ -3,22 +3,16 @@ package io.dure.cli.security;
 import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
-import io.dure.admin.TeamClient;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.CommandException;
-import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
-import io.dure.metadata.team.TeamChange;
-import io.dure.metadata.team.TeamMember;
-import io.dure.security.Acl;
 import io.dure.text.Json;
 import io.dure.text.ShellWord;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,7 +35,7 @@ import picocli.CommandLine.Parameters;
       UserCommand.Show.class,
       UserPasswordCommand.class,
       UserRotateCommand.class,
-      UserCommand.Delete.class
+      UserDeleteCommand.class
     },
     synopsisSubcommandLabel = "(create | list | show | password | rotate | delete)")
 public final class UserCommand {
@@ -162,66 +156,5 @@ public final class UserCommand {
 
   static String noSuchUser(String name) {
     return "no such user: " + name + "; " + DURE + " user list shows all users";
-  }
-
-  @Command(
-      name = "delete",
-      mixinStandardHelpOptions = true,
-      description = "Delete users and their ACLs.")
-  static final class Delete implements Callable<Integer> {
-    @Mixin ClusterOptions cluster = new ClusterOptions();
-
-    @Parameters(paramLabel = "NAME", arity = "1..*", description = "Users to delete.")
-    List<String> names = List.of();
-
-    @Override
-    public Integer call() throws Exception {
-      if (cluster.settings().loginName().filter(names::contains).isPresent()) {
-        throw new CommandException(
-            ("cannot delete %s, because you are authenticated as that user%nNo users were"
-                    + " deleted. Run the command as a different user, so that you are not locked out.")
-                .formatted(cluster.settings().loginName().get()));
-      }
-      try (Admin admin = cluster.connection().majorityAdmin()) {
-        var users = new ScramUsers(admin);
-        AclView rules = AclView.find(admin).orElse(AclView.EMPTY);
-        TeamClient teams = TeamCommand.client(cluster);
-        List<TeamMember> members =
-            teams.list().stream().flatMap(it -> it.members().stream()).toList();
-        List<Object> deleted = new ArrayList<>();
-        List<String> lines = new ArrayList<>();
-        List<String> unknown = new ArrayList<>();
-        for (String name : new LinkedHashSet<>(names)) {
-          List<String> mechanisms = users.find(name).orElse(List.of());
-          List<Acl> own = rules.forPrincipal(AclSyntax.USER_TYPE + name).rules();
-          if (mechanisms.isEmpty() && own.isEmpty()) {
-            unknown.add(name);
-            continue;
-          }
-          // Delete the ACLs last. If that fails, the user still has ACLs and the command can be
-          // retried.
-          users.delete(name, mechanisms);
-          for (TeamMember member : members) {
-            if (member.principal().equals(AclSyntax.USER_TYPE + name)) {
-              teams.change(new TeamChange.RemoveMember(member.team(), member.principal()));
-              lines.add("removed %s from team %s".formatted(name, member.team()));
-            }
-          }
-          AclChangeCommand.remove(admin, own);
-          deleted.add(object("name", name, "rights", own.size()));
-          lines.add("deleted %s and %s".formatted(name, Plural.count(own.size(), "ACL")));
-        }
-        if (!deleted.isEmpty()) {
-          lines.add("Existing connections remain open until the clients reconnect.");
-          cluster
-              .format()
-              .print(object("deleted", deleted), String.join(System.lineSeparator(), lines));
-        }
-        if (!unknown.isEmpty()) {
-          throw new CommandException(noSuchUser(String.join(", ", unknown)));
-        }
-        return 0;
-      }
-    }
   }
 }

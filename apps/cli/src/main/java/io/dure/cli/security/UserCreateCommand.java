@@ -7,6 +7,7 @@ import io.dure.admin.Grant;
 import io.dure.admin.TeamClient;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.Consequences;
 import io.dure.cli.terminal.CommandException;
 import io.dure.metadata.team.Team;
 import io.dure.metadata.team.TeamChange;
@@ -53,6 +54,7 @@ final class UserCreateCommand implements Callable<Integer> {
 
   @Mixin PasswordOptions password = new PasswordOptions();
   @Mixin ClientFileOptions fileOptions = new ClientFileOptions();
+  @Mixin Consequences consequences = new Consequences();
 
   @Override
   public Integer call() throws Exception {
@@ -82,19 +84,36 @@ final class UserCreateCommand implements Callable<Integer> {
           requested.isEmpty() ? AclView.find(admin) : Optional.of(AclView.all(admin));
       ClientLogin login = port.login(cluster, name, password.password());
       List<Acl> before = rules.map(AclView::rules).orElse(List.of());
+      String principal = AclSyntax.USER_TYPE + name;
+      TeamClient teams = TeamCommand.client(cluster);
+      Optional<Team> joined =
+          team.isEmpty()
+              ? Optional.empty()
+              : Optional.of(TeamCommand.find(teams, team.get()).team());
+      var granted = new ArrayList<>(requested);
+      joined.ifPresent(it -> granted.addAll(teamRole.orElseThrow().acls(it, principal)));
+      ClientFiles files = fileOptions.of(name);
+      files.requireAbsent();
+      if (!consequences.confirm(
+          cluster,
+          rules.isEmpty()
+              ? List.of()
+              : new AccessWarnings(cluster, admin).ofAcls(rules.get(), granted, List.of()))) {
+        return 0;
+      }
       List<String> membership = List.of();
       List<Acl> added;
-      ClientFiles files = fileOptions.of(name);
       try (files) {
-        files.requireAbsent();
         files.prepare(login);
-        if (teamRole.isPresent()) {
-          membership = join(team.orElseThrow(), teamRole.get());
+        if (joined.isPresent()) {
+          teams.change(
+              new TeamChange.AddMember(joined.get().name(), principal, teamRole.orElseThrow()));
+          membership = TeamAccessCommand.describe(joined.get(), principal, teamRole.get());
         }
         added = AclChangeCommand.add(admin, requested, before);
         UserPasswordCommand.set(users, login, files);
       }
-      AclView all = new AclView(before).forPrincipal(AclSyntax.USER_TYPE + name);
+      AclView all = new AclView(before).forPrincipal(principal);
       List<String> lines = new ArrayList<>();
       lines.add("created " + name);
       lines.addAll(membership);
@@ -132,14 +151,6 @@ final class UserCreateCommand implements Callable<Integer> {
               String.join(System.lineSeparator(), lines));
       return 0;
     }
-  }
-
-  /** Adds the user to a team, and returns the lines that describe its role. */
-  private List<String> join(String teamName, TeamRole teamRole) throws Exception {
-    TeamClient client = TeamCommand.client(cluster);
-    Team joined = TeamCommand.find(client, teamName).team();
-    client.change(new TeamChange.AddMember(teamName, AclSyntax.USER_TYPE + name, teamRole));
-    return TeamAccessCommand.describe(joined, AclSyntax.USER_TYPE + name, teamRole);
   }
 
   static void validateName(String name) {

@@ -3,8 +3,10 @@ package io.dure.cli.security;
 import static io.dure.text.Json.object;
 
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.Consequences;
 import io.dure.cli.terminal.CommandException;
 import io.dure.pki.ClientLogin;
+import io.dure.text.ShellWord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,10 +45,14 @@ final class UserPasswordCommand implements Callable<Integer> {
               + " cluster.")
   Optional<Path> data = Optional.empty();
 
+  @Mixin Consequences consequences = new Consequences();
+
   @Override
   public Integer call() throws Exception {
     Optional<LocalAdminPassword> local = LocalAdminPassword.of(name, data, cluster);
-    if (local.isPresent()) {
+    if (!consequences.confirm(cluster, local.isPresent() ? List.of() : lockedOut())) {
+      return 0;
+    } else if (local.isPresent()) {
       local.get().change(password.password(), cluster);
       return 0;
     }
@@ -59,6 +65,20 @@ final class UserPasswordCommand implements Callable<Integer> {
         result,
         (users, next) -> users.setPassword(name, next));
     return 0;
+  }
+
+  /** The brokers would list this command among the clients of its own user. */
+  private List<String> lockedOut() {
+    if (cluster.settings().loginName().equals(Optional.of(name))) {
+      return List.of();
+    }
+    var warnings = new ArrayList<>(AccessWarnings.ofPassword(cluster, name));
+    if (!warnings.isEmpty()) {
+      warnings.add(
+          "the next login with that password fails; %s accepts both passwords for a while"
+              .formatted(cluster.command("user rotate " + ShellWord.quote(name))));
+    }
+    return warnings;
   }
 
   /** Stores a password in the cluster. */

@@ -3,16 +3,21 @@ package io.dure.cli.topic;
 import static io.dure.text.Json.object;
 
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.Consequences;
+import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.Topics;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
+import io.dure.config.TopicKeys;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,6 +42,8 @@ final class AddPartitionsCommand implements Callable<Integer>, RequiredAccess.Kn
       description = "New total number of partitions.")
   int total;
 
+  @Mixin Consequences consequences = new Consequences();
+
   @Override
   public RequiredAccess requiredAccess() {
     return RequiredAccess.to(cluster, AclOperation.ALTER, ResourceType.TOPIC, List.of(name));
@@ -52,19 +59,52 @@ final class AddPartitionsCommand implements Callable<Integer>, RequiredAccess.Kn
         throw new CommandException(
             current + "; --to is the new total, and partitions cannot be removed");
       }
+      List<String> warnings = total > previous ? losses(admin) : List.of();
+      if (!consequences.confirm(cluster, warnings)) {
+        return 0;
+      }
       if (total > previous) {
-        admin.createPartitions(Map.of(name, NewPartitions.increaseTo(total))).all().get();
+        add(admin, false);
       }
       cluster
           .format()
           .print(
-              object("name", name, "previous", previous, "partitionCount", total),
+              object(
+                  "name",
+                  name,
+                  "previous",
+                  previous,
+                  "partitionCount",
+                  total,
+                  "warnings",
+                  warnings),
               total == previous
                   ? current
-                  : ("topic %s now has %d partitions (previously %d)\nExisting records are not moved,"
-                          + " so new records with the same key may go to a different partition.")
+                  : "topic %s now has %d partitions (previously %d)"
                       .formatted(name, total, previous));
       return 0;
     }
+  }
+
+  private List<String> losses(Admin admin) throws ExecutionException, InterruptedException {
+    add(admin, true); // a rejected change loses nothing
+    var losses = new TopicLosses(cluster, admin);
+    losses.ofNewPartitions(
+        name,
+        OptionalDetails.topicSettings(admin, name)
+            .map(it -> TopicKeys.CLEANUP_POLICY.get(it).contains("compact")));
+    return losses.estimate().getOrDefault(name, List.of()).stream()
+        .map(it -> "topic %s: this %s; partitions cannot be removed".formatted(name, it))
+        .toList();
+  }
+
+  private void add(Admin admin, boolean validateOnly)
+      throws ExecutionException, InterruptedException {
+    admin
+        .createPartitions(
+            Map.of(name, NewPartitions.increaseTo(total)),
+            new CreatePartitionsOptions().validateOnly(validateOnly))
+        .all()
+        .get();
   }
 }

@@ -6,6 +6,7 @@ import static io.dure.text.ProgramName.DURE;
 import io.dure.admin.ReplicationFactorChange;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterView;
+import io.dure.cli.client.Consequences;
 import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.PartitionStats;
 import io.dure.cli.client.RequiredAccess;
@@ -13,12 +14,10 @@ import io.dure.cli.client.Topics;
 import io.dure.cli.cluster.BrokerModes;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.CommandWords;
-import io.dure.cli.terminal.Confirmation;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.Progress;
-import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
-import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,8 +77,7 @@ final class ReassignCommand implements Callable<Integer>, RequiredAccess.Known {
   @Option(names = "--no-wait", description = "Return without waiting for the move to complete.")
   boolean noWait;
 
-  @Option(names = "--yes", description = "Do not ask before lowering the number of replicas.")
-  boolean yes;
+  @Mixin Consequences consequences = new Consequences();
 
   @Override
   public RequiredAccess requiredAccess() {
@@ -103,7 +101,9 @@ final class ReassignCommand implements Callable<Integer>, RequiredAccess.Known {
           factor.isPresent()
               ? plan(admin, factor.get())
               : Map.of(Topics.partitions(topic, index.stream().toList()).getFirst(), brokers);
-      confirmFewerReplicas(admin, topic, plan);
+      if (!consequences.confirm(cluster, losses(admin, topic, plan))) {
+        return 0;
+      }
       var request = new HashMap<TopicPartition, Optional<NewPartitionReassignment>>();
       plan.forEach(
           (partition, to) -> request.put(partition, Optional.of(new NewPartitionReassignment(to))));
@@ -141,9 +141,9 @@ final class ReassignCommand implements Callable<Integer>, RequiredAccess.Known {
     }
   }
 
-  private void confirmFewerReplicas(
+  private List<String> losses(
       Admin admin, TopicDescription topic, Map<TopicPartition, List<Integer>> plan)
-      throws IOException, InterruptedException {
+      throws InterruptedException {
     Map<TopicPartition, PartitionReassignment> moves =
         OptionalDetails.await(admin.listPartitionReassignments(plan.keySet()).reassignments())
             .orElse(Map.of());
@@ -154,21 +154,17 @@ final class ReassignCommand implements Callable<Integer>, RequiredAccess.Known {
       int current = replicas(topic, it.getKey().partition()).size() - adding;
       removed += Math.max(0, current - it.getValue().size());
     }
+    var losses = new ArrayList<String>();
     if (removed > 0) {
-      TerminalOutput.standardError()
-          .line(
-              "warning: this deletes %s of %s, which then tolerates fewer broker failures"
-                  .formatted(Plural.count(removed, "replica"), name));
+      losses.add(
+          "this deletes %s of %s, which then tolerates fewer broker failures"
+              .formatted(Plural.count(removed, "replica"), name));
       if (plan.values().stream().anyMatch(it -> it.size() == 2)) {
-        TerminalOutput.standardError()
-            .line(
-                "warning: while one of two replicas is offline, writes are rejected; if the topic sets min.insync.replicas=1, new records are on one disk only instead");
-      }
-      cluster.settings().announceFallback();
-      if (!yes && StandardStreams.isInteractive()) {
-        Confirmation.require("Lower the number of replicas?");
+        losses.add(
+            "while one of two replicas is offline, writes are rejected; if the topic sets min.insync.replicas=1, new records are on one disk only instead");
       }
     }
+    return losses;
   }
 
   /** Plans the partitions that have another number of replicas or are being moved. */

@@ -76,7 +76,9 @@ final class TopicCreateCommand implements Callable<Integer>, RequiredAccess.Know
       description = "Topic setting, such as retention.ms=7d. May be repeated.")
   Map<String, String> configs = new LinkedHashMap<>();
 
-  @Option(names = "--if-absent", description = "Do not fail if a topic already exists.")
+  @Option(
+      names = "--if-absent",
+      description = "Do not fail if a topic already exists, but warn if it differs.")
   boolean ifAbsent;
 
   @Override
@@ -125,6 +127,8 @@ final class TopicCreateCommand implements Callable<Integer>, RequiredAccess.Know
             int factor = made.getFirst().replicas().size();
             ofTopic.addAll(
                 SettingWarnings.print(replicaWarning(name, factor, asksForTwo).stream().toList()));
+          } else {
+            ofTopic.addAll(SettingWarnings.print(TopicDifferences.of(admin, topic, made)));
           }
           json.add(
               object(

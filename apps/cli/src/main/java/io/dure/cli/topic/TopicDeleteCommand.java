@@ -4,14 +4,16 @@ import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.Consequences;
 import io.dure.cli.client.DeletionResult;
+import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.TopicNames;
 import io.dure.cli.client.Topics;
 import io.dure.cli.terminal.CommandWords;
-import io.dure.cli.terminal.Confirmation;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
+import io.dure.config.TopicKeys;
 import io.dure.rpc.AdminRequest.ListDeletedTopics;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
@@ -26,13 +28,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code dure topic delete}: deletes topics, and reports until when they can be restored. */
@@ -54,21 +57,31 @@ final class TopicDeleteCommand implements Callable<Integer> {
   @Mixin TopicNames topics = new TopicNames();
   @Mixin TopicPurge purge = new TopicPurge();
 
-  @Option(names = "--yes", description = "With --regex, delete the topics without asking.")
-  boolean yes;
+  @Mixin Consequences consequences = new Consequences();
 
   @Override
   public Integer call() throws Exception {
     boolean erases = purge.isRequested();
     try (Admin admin = cluster.connection().majorityAdmin()) {
       List<String> names = topics.resolve(admin, arguments);
+      String count = Plural.count(names.size(), "topic");
       if (topics.isRegex) {
-        String count = Plural.count(names.size(), "topic");
         TerminalOutput.standardError().line("matched " + count + ": " + String.join(", ", names));
-        if (!yes) {
-          Confirmation.require(
-              erases ? "Erase " + count + " permanently?" : "Delete " + count + "?");
-        }
+      }
+      List<String> lost = erases ? names : unrestorable(admin, names);
+      List<String> warnings =
+          lost.isEmpty()
+              ? List.of()
+              : List.of(
+                  "this erases %s permanently%s"
+                      .formatted(
+                          Plural.shortList("topic", lost),
+                          erases ? "" : ", because restore.window.ms is 0"));
+      String question = erases ? "Erase " + count + " permanently?" : "Delete " + count + "?";
+      if (!(topics.isRegex
+          ? consequences.require(cluster, warnings, question)
+          : consequences.confirm(cluster, warnings))) {
+        return 0;
       }
       if (erases) {
         return purge.run(cluster, admin, names);
@@ -99,6 +112,22 @@ final class TopicDeleteCommand implements Callable<Integer> {
       }
       return 0;
     }
+  }
+
+  /** Returns the topics that are known to have no restore window. */
+  private List<String> unrestorable(Admin admin, List<String> names) throws InterruptedException {
+    var configs =
+        admin.describeConfigs(
+            names.stream().map(it -> new ConfigResource(ConfigResource.Type.TOPIC, it)).toList(),
+            new DescribeConfigsOptions().timeoutMs(OptionalDetails.timeoutMs(cluster)));
+    var found = new TreeSet<String>();
+    for (var each : configs.values().entrySet()) {
+      OptionalDetails.await(each.getValue())
+          .map(it -> it.get(TopicKeys.RESTORE_WINDOW_MS.key()))
+          .filter(it -> "0".equals(it.value()))
+          .ifPresent(_ -> found.add(each.getKey().name()));
+    }
+    return List.copyOf(found);
   }
 
   /**

@@ -55,10 +55,10 @@ class KafkaToolsTest {
           kafka-topics --list => a-b; a.b; orders
           kafka-topics --list --topic missing => ''
           kafka-topics --describe => dure topic describe -- a-b a.b orders
-          kafka-topics --delete --topic a.b => dure topic delete -- a.b
-          kafka-topics --delete --topic a-.*,orders => dure topic delete -- a-b orders
+          kafka-topics --delete --topic a.b => dure topic delete --yes -- a.b
+          kafka-topics --delete --topic a-.*,orders => dure topic delete --yes -- a-b orders
           kafka-topics --delete --topic missing --if-exists => ''
-          kafka-topics --alter --topic orders --partitions 8 => dure topic add-partitions --to=8 -- orders
+          kafka-topics --alter --topic orders --partitions 8 => dure topic add-partitions --yes --to=8 -- orders
           kafka-configs --alter --entity-type topics --entity-name t --add-config a=1,b=[x,y],c=2 => dure config set --yes -- topic t a=1 b=x,y c=2
           kafka-configs --alter --topic t --delete-config a,b => dure config unset --yes -- topic t a b
           kafka-configs --describe --topic t => dure config describe --set-only -- topic t

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.admin.Grant;
 import io.dure.cli.security.AclView;
+import io.dure.cli.security.ObservedClients;
 import io.dure.rpc.ClientAdminRequest.ListClients;
 import io.dure.rpc.ClientStatus;
 import io.dure.security.Acl;

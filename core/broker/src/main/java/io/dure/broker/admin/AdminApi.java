@@ -6,6 +6,7 @@ import static io.dure.security.AclOperation.DESCRIBE;
 
 import io.dure.broker.operation.AdminHandler;
 import io.dure.broker.operation.Operations;
+import io.dure.broker.operation.Permission;
 import io.dure.broker.request.AdminRejection;
 import io.dure.broker.request.CertificateAuthorities;
 import io.dure.broker.request.CertificateAuthorities.Step;
@@ -26,6 +27,7 @@ import io.dure.rpc.AdminRequest.ListJoinTokens;
 import io.dure.rpc.AdminRequest.NodeRequest;
 import io.dure.rpc.AdminRequest.RevokeJoinToken;
 import io.dure.rpc.AdminRequest.UseAuthority;
+import io.dure.rpc.CheckPermissions;
 import io.dure.rpc.NodeStatus;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;
@@ -38,7 +40,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The admin requests for brokers, the balancer, join tokens and CAs.
+ * The admin requests for brokers, the balancer, join tokens, CAs and the sender's permissions.
  *
  * @param joinTokens empty unless the cluster is secure
  * @param executor runs the handlers that wait for other nodes
@@ -76,6 +78,7 @@ public record AdminApi(
                     "gave up the corrupt records at offsets %d to %d of %s-%d"
                         .formatted(it.from(), it.end() - 1, it.topic(), it.partition())),
             this::giveUp)
+        .read(CheckPermissions.class, Permission.NONE, AdminApi::checkPermissions)
         .read(ListJoinTokens.class, ADMINISTRATOR, blocking((_, _) -> tokens().list()))
         .change(
             CreateJoinToken.class,
@@ -106,6 +109,25 @@ public record AdminApi(
             ADMINISTRATOR,
             (it, _, _) -> Optional.of("dropped CA " + it.name()),
             blocking((it, _) -> cas.execute(Step.DROP, it.name())));
+  }
+
+  private static void checkPermissions(
+      CheckPermissions request,
+      RequestContext context,
+      Consumer<CheckPermissions.Response> done,
+      Consumer<Denial> rejected) {
+    if (request.wanted().size() > CheckPermissions.MAX_ITEMS) {
+      rejected.accept(
+          new Denial(
+              WireError.INVALID_REQUEST,
+              "A request may check at most %d permissions.".formatted(CheckPermissions.MAX_ITEMS)));
+      return;
+    }
+    done.accept(
+        new CheckPermissions.Response(
+            request.wanted().stream()
+                .filter(it -> !context.access().allowsQuietly(it.operation(), it.type(), it.name()))
+                .toList()));
   }
 
   /** Names the token by its ID, because the token itself is a secret. */

@@ -14,7 +14,6 @@ import io.dure.rpc.RegistryRequest.RegisterSchema;
 import io.dure.rpc.RegistryResponse.Failure;
 import io.dure.rpc.RegistrySchema;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 
 /** The facts and the checks of a request that do not depend on the registry's state. */
@@ -27,16 +26,6 @@ public final class Requests {
   private static final int MAX_NAME_CHARS = 1_000;
 
   private Requests() {}
-
-  /** Returns the topic whose ACLs apply to a subject. */
-  public static String topicOf(String subject) {
-    for (String suffix : List.of("-key", "-value")) {
-      if (subject.endsWith(suffix) && subject.length() > suffix.length()) {
-        return subject.substring(0, subject.length() - suffix.length());
-      }
-    }
-    return subject;
-  }
 
   /** Returns the one subject that a request reads or changes, if there is one. */
   public static Optional<String> subjectOf(RegistryRequest<?> request) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.dure.cli.DureCommand;
 import io.dure.it.fixture.BackupClient;
 import io.dure.it.fixture.BrokerFork;
+import io.dure.it.fixture.CommandRunner;
 import io.dure.it.fixture.DureProcess;
 import io.dure.it.fixture.Launcher;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.dure.it.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.cli.DureCommand;
+import io.dure.it.fixture.CommandRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -20,12 +20,15 @@ class AclCommandIT {
             "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
             "allow.everyone.if.no.acl.found=true",
             "super.users=User:root")) {
-      assertThat(acl(cluster, "add root --read a a*")).contains("first ACL for topic a,");
+      assertThat(acl(cluster, "add root --read a a* --dry-run"))
+          .contains("this closes topic a,", "no changes");
+      assertThat(acl(cluster, "add root --read a a*"))
+          .contains("this closes topic a,")
+          .doesNotContain("unchanged");
       assertThat(acl(cluster, "remove root --read a"))
           .contains("Still allowed by another ACL: root may read topic a*")
-          .doesNotContain("open to all");
-      assertThat(acl(cluster, "remove root --all"))
-          .contains("last ACL for topic a*, which is now open to all users");
+          .doesNotContain("to all users");
+      assertThat(acl(cluster, "remove root --all")).contains("this opens topic a* to all users");
       assertJson(
           acl(cluster, "add ann --deny --write b* -o json"),
           """
@@ -38,6 +41,7 @@ class AclCommandIT {
   }
 
   private static String acl(ClusterFork cluster, String arguments) throws Exception {
-    return DureProcess.run(cluster.bootstrap(), "", ("acl " + arguments).split(" ", -1)).out();
+    var result = DureProcess.run(cluster.bootstrap(), "", ("acl " + arguments).split(" ", -1));
+    return arguments.endsWith("json") ? result.out() : result.errors() + result.out();
   }
 }

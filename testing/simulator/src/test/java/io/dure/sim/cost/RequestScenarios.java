@@ -13,10 +13,12 @@ import io.dure.metadata.password.PasswordChange;
 import io.dure.metadata.team.Team;
 import io.dure.metadata.team.TeamChange;
 import io.dure.rpc.AdminRequest;
+import io.dure.rpc.CheckPermissions;
 import io.dure.rpc.ClientAdminRequest;
 import io.dure.rpc.PasswordAdminRequest;
 import io.dure.rpc.TeamAdminRequest;
 import io.dure.runtime.partition.api.Partitions;
+import io.dure.security.AclOperation;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -210,6 +212,8 @@ final class RequestScenarios {
         new byte[32]);
     requests.send(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS);
     requests.send(new PasswordAdminRequest.DescribePassword("ann"));
+    requests.send(
+        new CheckPermissions(List.of(CheckPermissions.Item.onTopic(AclOperation.READ, "any"))));
     requests.reject(
         new PasswordAdminRequest.ChangePassword(new PasswordChange.Finish("nobody")),
         "does not exist");

@@ -1,9 +1,9 @@
-package io.dure.cli.files;
+package io.dure.cli.security;
 
 import io.dure.admin.Grant;
+import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.terminal.Plural;
-import io.dure.config.ShareGroupKeys;
 import io.dure.rpc.ClientAdminRequest.ListClients;
 import io.dure.rpc.ClientAdminRequest.Order;
 import io.dure.rpc.ClientAdminRequest.Scope;
@@ -11,7 +11,6 @@ import io.dure.rpc.ClientAdminRequest.Selection;
 import io.dure.rpc.ClientStatus;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
-import io.dure.security.Author;
 import io.dure.security.ResourceType;
 import io.dure.text.Units;
 import java.util.ArrayList;
@@ -19,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import org.apache.kafka.common.KafkaException;
 
 /**
@@ -29,7 +27,7 @@ import org.apache.kafka.common.KafkaException;
  * @param gap the reason why uses may be missing
  * @param durationMs the time that the observation covers
  */
-record ObservedClients(
+public record ObservedClients(
     List<Use> uses, List<String> connections, Optional<String> gap, long durationMs) {
   /** Includes a daily job. */
   private static final long IN_USE_MS = TimeUnit.HOURS.toMillis(25);
@@ -38,7 +36,7 @@ record ObservedClients(
   private static final long MIN_OBSERVED_MS = ListClients.ACTIVE_MS;
 
   /** An operation that a client or a queue performs. */
-  record Use(
+  public record Use(
       String principal,
       String host,
       AclOperation operation,
@@ -46,7 +44,8 @@ record ObservedClients(
       String name,
       String text) {}
 
-  static ObservedClients read(ClusterState state, String principal, List<Use> ofQueues) {
+  public static ObservedClients read(
+      ClusterOptions cluster, String principal, DeadLetterAuthors queues, int timeoutMs) {
     boolean isEveryone = principal.equals(Acl.EVERYONE);
     var request =
         new ListClients(
@@ -56,10 +55,16 @@ record ObservedClients(
             true,
             Order.RECENT);
     List<Use> own =
-        ofQueues.stream().filter(it -> isEveryone || it.principal().equals(principal)).toList();
+        queues.uses().stream()
+            .filter(it -> isEveryone || it.principal().equals(principal))
+            .toList();
     try {
-      return of(
-          state.cluster.connection().dureAdmin().call(request), own, System.currentTimeMillis());
+      ObservedClients it =
+          of(
+              cluster.connection().dureAdmin().call(request, timeoutMs),
+              own,
+              System.currentTimeMillis());
+      return new ObservedClients(it.uses, it.connections, queues.gap().or(it::gap), it.durationMs);
     } catch (ExecutionException | InterruptedException | KafkaException e) {
       return new ObservedClients(
           own,
@@ -69,7 +74,7 @@ record ObservedClients(
     }
   }
 
-  static ObservedClients of(ListClients.Response response, List<Use> ofQueues, long nowMs) {
+  public static ObservedClients of(ListClients.Response response, List<Use> ofQueues, long nowMs) {
     var uses = new ArrayList<>(ofQueues);
     var connections = new ArrayList<>(ofQueues.stream().map(Use::text).toList());
     for (ClientStatus client : response.clients()) {
@@ -112,35 +117,5 @@ record ObservedClients(
       gap = "the brokers know only the clients of the last " + Units.formatDuration(durationMs);
     }
     return new ObservedClients(uses, connections, Optional.ofNullable(gap), durationMs);
-  }
-
-  /** A broker writes dead letters with the permissions of their author, which needs no client. */
-  static List<Use> deadLetterWrites(ClusterState state)
-      throws ExecutionException, InterruptedException {
-    var uses = new ArrayList<Use>();
-    state
-        .queues(state.queueNames())
-        .found()
-        .forEach((name, queue) ->
-            ShareGroupKeys.DEAD_LETTER_AUTHOR
-                .in(queue.settings())
-                .flatMap(Author::parse)
-                .ifPresent(author -> {
-                  String text = "queue %s writes its dead letters as this user".formatted(name);
-                  BiConsumer<AclOperation, String> add =
-                      (operation, topic) ->
-                          uses.add(
-                              new Use(
-                                  author.principal(),
-                                  author.host(),
-                                  operation,
-                                  ResourceType.TOPIC,
-                                  topic,
-                                  text));
-                  add.accept(
-                      AclOperation.WRITE, ShareGroupKeys.DEAD_LETTER_TOPIC.get(queue.settings()));
-                  queue.lags().keySet().forEach(it -> add.accept(AclOperation.READ, it));
-                }));
-    return uses;
   }
 }

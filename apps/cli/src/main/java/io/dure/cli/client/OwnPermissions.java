@@ -1,0 +1,50 @@
+package io.dure.cli.client;
+
+import io.dure.rpc.CheckPermissions;
+import io.dure.rpc.CheckPermissions.Item;
+import io.dure.security.ResourceType;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+
+/** Asks the brokers what the command's user may do, before a change that needs several requests. */
+public final class OwnPermissions {
+  private OwnPermissions() {}
+
+  /** Returns those that the user lacks, or empty for Apache Kafka and releases before 0.5.0. */
+  public static Optional<Set<Item>> missing(ClusterOptions cluster, Collection<Item> wanted)
+      throws ExecutionException, InterruptedException {
+    List<Item> all = wanted.stream().distinct().toList();
+    var missing = new LinkedHashSet<Item>();
+    try {
+      for (int at = 0; at < all.size(); at += CheckPermissions.MAX_ITEMS) {
+        var request =
+            new CheckPermissions(
+                all.subList(at, Math.min(all.size(), at + CheckPermissions.MAX_ITEMS)));
+        missing.addAll(cluster.connection().dureAdmin().call(request).missing());
+      }
+    } catch (UnsupportedVersionException _) {
+      return Optional.empty();
+    }
+    return Optional.of(missing);
+  }
+
+  /** Returns whether the user is known to have all of these permissions. */
+  public static boolean hasAll(ClusterOptions cluster, Collection<Item> wanted)
+      throws ExecutionException, InterruptedException {
+    return missing(cluster, wanted).filter(Set::isEmpty).isPresent();
+  }
+
+  /** Returns a text such as {@code READ on topic orders}. */
+  public static String describe(Item item) {
+    return item.operation()
+        + " on "
+        + (item.type() == ResourceType.CLUSTER
+            ? "the cluster"
+            : AclSyntax.word(item.type()) + " " + item.name());
+  }
+}
