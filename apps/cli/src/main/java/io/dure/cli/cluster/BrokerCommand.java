@@ -149,10 +149,7 @@ public final class BrokerCommand {
                                   .outlookOf(id)
                                   .flatMap(BalanceOutlook.Broker::rates)
                                   .map(BalanceOutlook.Rates::sent))),
-                      stateCell(
-                          state.equals("drained") && view.leaderCount(id) > 0
-                              ? "draining"
-                              : state))));
+                      stateCell(BrokerModes.shown(state, view.leaderCount(id) > 0)))));
       return rows;
     }
 

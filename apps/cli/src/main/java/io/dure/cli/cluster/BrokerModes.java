@@ -28,6 +28,11 @@ public record BrokerModes(List<Integer> drained, List<Integer> decommissioned) {
         ids(config, BalanceView.DRAINED), ids(config, BalanceView.DECOMMISSIONED));
   }
 
+  /** Returns the word for a state. A broker that still leads partitions is not drained yet. */
+  static String shown(String state, boolean leads) {
+    return leads && state.equals("drained") ? "draining" : state;
+  }
+
   private static List<Integer> ids(Optional<Config> config, String key) {
     return config.map(it -> it.get(key)).map(ConfigEntry::value).stream()
         .flatMap(value -> ValueType.items(value).stream())

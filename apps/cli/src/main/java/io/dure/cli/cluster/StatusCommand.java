@@ -191,6 +191,7 @@ public final class StatusCommand implements Callable<Integer> {
     var rows = new ArrayList<List<Cell>>();
     for (ClusterView.Broker broker : view.brokers()) {
       boolean isController = view.controller().filter(id -> id == broker.id()).isPresent();
+      boolean leads = view.leaderCount(broker.id()) > 0;
       rows.add(
           List.of(
               new Cell(String.valueOf(broker.id()), Style.NAME),
@@ -198,7 +199,11 @@ public final class StatusCommand implements Callable<Integer> {
               Cell.of(broker.rack().orElse("-")),
               Cell.of(view.leaderCount(broker.id())),
               Cell.of(view.replicaCount(broker.id())),
-              state(broker, isController, modes.of(broker.id()), disks.problem(broker.id()))));
+              state(
+                  broker,
+                  isController,
+                  modes.of(broker.id()).map(it -> BrokerModes.shown(it, leads)),
+                  disks.problem(broker.id()))));
     }
     return rows;
   }

@@ -56,6 +56,7 @@ class GroupCommandIT {
     DureProcess.Result drain = dure("", "broker", "drain", "1");
     assertThat(drain.status()).isEqualTo(1);
     assertThat(drain.errors()).contains("Broker 1 is not drained", "(orders-0, ");
+    assertThat(dure("", "status").out()).containsPattern("(?m)^1 .* draining");
     dure("", "broker", "undrain", "1");
     assertThat(dure("", "group", "delete", "billing").status()).isZero();
     DureProcess.Result gone = dure("", "group", "describe", "billing");
