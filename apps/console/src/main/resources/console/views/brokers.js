@@ -172,7 +172,8 @@ function one(main, id, values, state) {
   function drawFacts({mayAlter, maySeeSettings, balancing, brokers}) {
     const broker = brokers.find(b => String(b.id) === id);
     const buttons = broker && mayAlter ? ACTIONS[broker.mode] : null;
-    const button = name => h('button', {id: name, onclick: () => act(name, broker, brokers, balancing)}, t('br_' + name));
+    const button = name =>
+      h('button', {id: name, onclick: () => act(name, broker, brokers, balancing)}, t('br_' + name));
     fill(actions, buttons?.map(button));
     // A broker that reports no version is offline.
     settings.hidden = !maySeeSettings || !broker?.version;

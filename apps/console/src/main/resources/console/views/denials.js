@@ -65,7 +65,8 @@ export function open(main, {state}) {
       const hidden = nodes.reduce((sum, each) => sum + each.hidden, 0);
       renew(
         body,
-        missing.length > 0 && h('p', {role: 'status', class: 'note'}, tn('de_missing', missing.length, {list: missing.join(', ')})),
+        missing.length > 0 &&
+          h('p', {role: 'status', class: 'note'}, tn('de_missing', missing.length, {list: missing.join(', ')})),
         all.length
           ? blockTable(
               [

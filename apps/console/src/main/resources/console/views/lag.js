@@ -54,7 +54,8 @@ addWords({
   ko: {
     lag_trend: '추이',
     lag_deleted: '(읽기 전 삭제 {n}개)',
-    lag_deletedhint: '그룹이 읽기 전에 보존 정책이나 삭제 요청으로 레코드가 삭제되었습니다. 이 레코드는 지연에 포함되지 않습니다.',
+    lag_deletedhint:
+      '그룹이 읽기 전에 보존 정책이나 삭제 요청으로 레코드가 삭제되었습니다. 이 레코드는 지연에 포함되지 않습니다.',
     lag_diagnosis: '진단',
     lag_change: '{since}에 {first}, 현재 {last}. 최댓값: {most}.',
     lag_PROBLEM: '확인 필요',
@@ -131,7 +132,12 @@ export const timeLagOf = g => figure(g.seconds, g.untimed ?? true, age);
 export const deletedOf = ({type, deleted}) =>
   type !== 'share' &&
   deleted > 0 &&
-  h('small', {class: 'warntext', title: t('lag_deletedhint')}, ' ', h('span', {class: 'unbroken'}, t('lag_deleted', {n: count(deleted)})));
+  h(
+    'small',
+    {class: 'warntext', title: t('lag_deletedhint')},
+    ' ',
+    h('span', {class: 'unbroken'}, t('lag_deleted', {n: count(deleted)})),
+  );
 
 /** Returns whether the diagnosis is that the group has no members. A page then omits its other ways of showing this. */
 export const hasNoMembers = g => g.diagnosis?.kind === 'NO_MEMBERS';
