@@ -61,6 +61,7 @@ class ProductionGuideIT {
     for (int node = 1; node <= 3; node++) {
       loseDisk(node);
     }
+    guide.run("rm -r $XDG_STATE_HOME/dure/directories", "");
     startWithoutJoin(1, " --secure");
     guide.run(
         "./dure profile create prod --replace --command-config data-1/client/admin.properties", "");
