@@ -1,4 +1,5 @@
 // The rules for all actions: none runs twice or on stale data, and a dialog ends with its page. Also the router.
+/* global window, document -- for the functions that run in the page */
 
 const TOPIC = 'actions-a';
 const JOBS = 'actions-jobs';

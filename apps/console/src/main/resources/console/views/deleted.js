@@ -1,11 +1,11 @@
 // The deleted topics that can still be restored.
 
 import {actionDialog} from '../dialog.js';
-import {h, fill, renew, table, count, moment} from '../dom.js';
+import {h, fill, renew, count, moment} from '../dom.js';
 import {get, inTurn, post} from '../net.js';
 import {t, addWords} from '../words.js';
 import {age} from './lag.js';
-import {listState} from './listing.js';
+import {listState, listTable} from './listing.js';
 import {TOPIC_NAME} from './topic-actions.js';
 
 addWords({
@@ -100,14 +100,13 @@ export function openDeleted(main, values) {
       renew(
         body,
         page.topics.length
-          ? table(
+          ? listTable(
               [[t('topic')], [t('deletedactions')], [t('partitions'), 'num'], [t('deletedat')], [t('restorableuntil')]],
               page.topics.map(row),
-              page.total > page.topics.length
-                ? t('deletedshown', {n: count(page.topics.length), all: count(page.total)})
-                : null,
             )
           : h('p', {class: 'empty'}, t(filter ? 'notopicmatch' : 'nodeletedtopics')),
+        page.total > page.topics.length &&
+          h('p', {class: 'soft'}, t('deletedshown', {n: count(page.topics.length), all: count(page.total)})),
       );
       stale = false;
     } catch (failure) {

@@ -17,7 +17,7 @@ addWords({
     ta_count: 'New number of partitions',
     ta_grown: '{topic} now has {n} partitions.',
     ta_growhint:
-      'The current number is {n}. Partitions cannot be removed. New records with an existing key may go to a different partition than earlier records.',
+      'The current number is {n}. Partitions cannot be removed. New records with an existing key may go to a different partition than earlier records. Compaction then keeps the old value of that key too.',
     ta_truncate: 'Delete records',
     ta_which: 'Records to delete',
     ta_all: 'all',
@@ -43,7 +43,7 @@ addWords({
     ta_count: '새 파티션 수',
     ta_grown: '{topic} 토픽의 파티션이 {n}개가 되었습니다.',
     ta_growhint:
-      '현재 {n}개입니다. 파티션은 줄일 수 없습니다. 같은 키의 새 레코드가 이전 레코드와 다른 파티션에 기록될 수 있습니다.',
+      '현재 {n}개입니다. 파티션은 줄일 수 없습니다. 같은 키의 새 레코드가 이전 레코드와 다른 파티션에 기록될 수 있습니다. 그러면 컴팩션 후에도 그 키의 이전 값이 남습니다.',
     ta_truncate: '레코드 삭제',
     ta_which: '삭제할 레코드',
     ta_all: '전체',
