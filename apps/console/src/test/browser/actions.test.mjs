@@ -178,6 +178,7 @@ export default async function ({page, broker, check, until, capture, doubleClick
   await queue;
   for (const offset of [0, 1, 2]) await post('group/remedy', {group: QUEUE, topic: JOBS, partition: 0, offset, remedy: 'reject'});
   await until('the dead letters are written', async () => (await get('topic/summary', {topic: 'dlq.actions'})).records === 3);
+  await page.evaluate('posts = 0');
   await go('groups/' + QUEUE);
   const redrive = page.locator('#dead').getByRole('button', {name: 'Redrive', exact: true});
   await until('three dead letters are listed', async () => await redrive.count() === 3);
