@@ -43,6 +43,11 @@ export default async function ({page, broker, check, until, capture}) {
   await dialog.getByLabel('New position').selectOption('latest');
   await showsCommand("group reset 'groups <b>' --topic groups-orders --to latest");
   await capture('reset');
+  await post('group/reset', {group: GROUP, topic: 'groups-orders', partition: 0, to: 'offset:1'});
+  await click('Reset offsets');
+  await shows('a reset stops if the offsets have changed since its preview', 'Nothing was changed');
+  await post('group/reset', {group: GROUP, topic: 'groups-orders', partition: 0, to: 'offset:2'});
+  await page.keyboard.press('Shift');
   await submit('Reset offsets');
   await until('the offsets are reset', async () => await column('Committed offset') === '5,5');
   await capture('group');

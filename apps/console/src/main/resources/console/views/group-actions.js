@@ -100,6 +100,8 @@ export function resetOffsets({id: group, topicNames, commits}, user, done) {
   const topic = commits
     ? h('select', {name: 'topic'}, choices.length > 1 && h('option', {value: ''}, t('all')), choices)
     : h('input', {name: 'topic', required: true, autocomplete: 'off'});
+  const offsetsOf = plan => JSON.stringify([plan.total, plan.partitions.map(p => [p.topic, p.partition, p.previous])]);
+  let shown = null;
   actionDialog({
     title: t('ga_reset'),
     danger: true,
@@ -118,8 +120,10 @@ export function resetOffsets({id: group, topicNames, commits}, user, done) {
     ],
     preview: {
       values,
+      unchanged: async () => offsetsOf(await get('group/reset', shown.asked)) === shown.offsets,
       async load(asked) {
         const plan = await get('group/reset', asked);
+        shown = {asked, offsets: offsetsOf(plan)};
         return [
           members(plan.members),
           h('p', {}, h('b', {}, totals(plan))),
