@@ -64,7 +64,11 @@ final class RegistryHost implements LeadershipListener {
   /** Executes a request. {@code done} runs on any thread, and must return quickly. */
   void call(CallRegistry call, Access access, Consumer<Response> done) {
     PartitionId partition = open.get();
-    if (partition == null || !isServed(partition)) {
+    // While the core is being created, the coordinator would reply as it does after a resignation,
+    // which leaves the outcome unknown.
+    if (partition == null
+        || !isServed(partition)
+        || !coordinator.localPartitions().contains(partition.index())) {
       done.accept(NOT_SERVED);
       return;
     }
