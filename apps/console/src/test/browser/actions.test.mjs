@@ -46,6 +46,7 @@ export default async function ({page, broker, check, until, capture, doubleClick
   await post('topics', {topic: JOBS, partitions: 1});
   for (const value of ['a', 'b', 'c']) await post('messages', {topic: JOBS, value});
   const queue = broker.dure(['queue', 'create', QUEUE, '--topic', JOBS, '--dead-letter-topic', 'dlq.actions']);
+  queue.catch(() => {}); // reported where it is awaited
 
   // Create a topic
   await go('topics');
