@@ -186,6 +186,7 @@ export default async function ({page, broker, check, until, capture, doubleClick
   await redrive.first().hover();
   const point = await redrive.first().boundingBox();
   await doubleClick(redrive.first(), async () => {
+    await page.mouse.move(0, 0); // as after a tap, because the rows stay in place under a mouse
     await until('the first click redrives a record', async () => await redrive.count() === 2 && await page.locator('#dead .command').isVisible());
     await until('another row is under the pointer', () => redrive.first().evaluate((next, {x, y, width, height}) => {
       const main = document.getElementById('main');

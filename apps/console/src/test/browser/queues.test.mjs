@@ -43,6 +43,7 @@ export default async function ({page, broker, check, until, capture}) {
     await page.getByRole('button', {name: 'Redrive'}).click();
     await shows('Redrive shows the equivalent command', '#dead .command', /dure queue redrive 'queue <b>' --topic queues-jobs --partition 0 --offset 0$/);
     await shows('the record waits again', '#lag', /Lag\s+4\s+Waiting\s+1\s/);
+    await page.mouse.move(0, 0);
     await shows('its dead letter leaves the list', '#dead', /No dead letters/);
     await capture('redrive');
 

@@ -328,7 +328,10 @@ async function schemas(test, broker) {
   await edited.fill((await edited.inputValue()).replace('"amount"', '"amuont"'));
   await page.getByLabel('Target topic').press('Enter');
   await sees('a misspelled field is rejected', 'the field amuont is not in the schema; did you mean amount?');
-  await edited.fill((await edited.inputValue()).replace('"amuont": 42', '"amount": 43'));
+  await edited.fill((await edited.inputValue()).replace('"amuont": 42', '"amount": 43,'));
+  await page.getByLabel('Target topic').press('Enter');
+  await sees('so is JSON that the edit has broken', /invalid JSON/);
+  await edited.fill((await edited.inputValue()).replace('43,', '43'));
   await capture('correct');
   await page.getByLabel('Target topic').press('Enter');
   await sees('the corrected record is sent', 'Written to rec-avro, partition 0, offset 3.');

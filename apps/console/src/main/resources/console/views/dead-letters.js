@@ -1,10 +1,10 @@
-// The most recent dead letters of a share group, and their redrive. They are read like any other records of a topic.
+// The dead letters of a share group, as `queue dead` lists them, and their redrive.
 
 import {h, fill, renew, count, moment} from '../dom.js';
 import {commandLine, option, withName} from '../dialog.js';
 import {get, inTurn, post} from '../net.js';
 import {t, tn, addWords} from '../words.js';
-import {briefOf, bytesOf} from './content.js';
+import {briefOf} from './content.js';
 import {listTable} from './listing.js';
 import {recordRoute, routeOf} from './record-query.js';
 
@@ -19,8 +19,11 @@ addWords({
       'The group has no dead-letter topic, so dead records are skipped. To keep them, set errors.deadletterqueue.topic.name on the group.',
     dl_denied: 'You do not have permission to read the dead-letter topic {topic}.',
     dl_gone: 'Source deleted',
+    dl_unread: 'Not in the queue',
+    dl_unknown: 'state unknown',
+    dl_unknownhint: 'The record may have been completed since. A redrive can then deliver it again.',
     dl_none: 'No dead letters.',
-    dl_partial: 'Not all of {topic} has been searched.',
+    dl_partial: 'Some partitions of {topic} cannot be read, so dead letters may be missing.',
     dl_archiving_1: '1 dead letter has not been written yet.',
     dl_archiving: '{n} dead letters have not been written yet.',
     dl_done: '{name} will be delivered to the group again.',
@@ -36,29 +39,66 @@ addWords({
       '이 그룹에는 데드 레터 토픽이 없어 실패한 레코드를 건너뜁니다. 보관하려면 그룹에 errors.deadletterqueue.topic.name을 설정하세요.',
     dl_denied: '데드 레터 토픽({topic})을 읽을 권한이 없습니다.',
     dl_gone: '원본 삭제됨',
+    dl_unread: '큐에 없음',
+    dl_unknown: '상태 알 수 없음',
+    dl_unknownhint: '이 레코드는 이미 처리되었을 수 있습니다. 이 경우에도 다시 전달될 수 있습니다.',
     dl_none: '데드 레터가 없습니다.',
-    dl_partial: '{topic}의 일부만 검색했습니다.',
+    dl_partial: '{topic}의 일부 파티션을 읽을 수 없어 데드 레터가 누락되었을 수 있습니다.',
     dl_archiving: '데드 레터 {n}개가 아직 기록되지 않았습니다.',
     dl_done: '{name} 레코드를 그룹에 다시 전달합니다.',
     dl_pending: '{name} 레코드는 이미 전달을 기다리거나 처리 중입니다.',
   },
 });
 
-const PREFIX = '__dlq.errors.';
-const LIMIT = 20;
-const MAX_REQUESTS = 8;
+/** The rows that are listed at first, and that each step adds. */
+const ROWS = 20;
+/** The size of a page after the first. Redriven records can fill many pages. */
+const PAGE = 200;
+const REQUESTS_PER_STEP = 25;
 /** The search is repeated when the group's numbers change, and otherwise at this interval. */
 const EVERY_MS = 30_000;
 
+const nameOf = letter => t('record', {name: t('move', letter), offset: letter.offset});
+const sourceOf = ({topic, topicId, partition, offset}) => [topic, topicId, partition, offset].join(':');
+
 /** Returns a function that updates and returns the section for the group's data. `reload` is called after a redrive. */
 export function deadLetters(group, reload) {
-  const header = `${PREFIX}group=${group}`;
-  const status = h('div', {role: 'status', class: 'note stack'});
-  const list = h('div', {}, t('loading'));
+  const status = h('div', {role: 'status', class: 'note stack outcome'});
+  const list = h('div', {onpointermove: hold, onpointerleave: release}, t('loading'));
   const unwritten = h('p', {class: 'warntext note'});
-  const section = h('section', {class: 'card stack', id: 'dead'}, h('h2', {}, t('dl_title')), unwritten, status, list);
+  const below = h('div', {class: 'row below'});
+  const section = h(
+    'section',
+    {class: 'card stack', id: 'dead'},
+    h('h2', {}, t('dl_title')),
+    list,
+    below,
+    unwritten,
+    status,
+  );
   let known = null;
   let searched = {state: '', atMs: 0};
+  /** The search that is shown, or null if it must start again. */
+  let search = null;
+  let steps = 1;
+  /** Redrive needs one click, so the rows stay in place while a mouse is over them. */
+  let isHeld = false;
+  let deferred = null;
+
+  function hold({pointerType}) {
+    isHeld = pointerType === 'mouse' && list.querySelector('tbody') !== null;
+  }
+
+  function release() {
+    isHeld = false;
+    if (deferred) show(...deferred);
+  }
+
+  function show(rows, ...rest) {
+    deferred = isHeld ? [rows, ...rest] : null;
+    if (!isHeld) renew(list, rows);
+    fill(below, rest);
+  }
 
   const command = l =>
     commandLine(
@@ -67,128 +107,131 @@ export function deadLetters(group, reload) {
       withName(group, option('--topic', l.topic), '--partition', l.partition, '--offset', l.offset),
     );
 
-  async function redrive(letter) {
+  async function redrive(letter, button) {
     const {topic, topicId, partition, offset} = letter;
     try {
       const {redriven} = await post('group/redrive', {group, topic, partition, offset, ...(topicId && {topicId})});
+      button.disabled = true;
       fill(
         status,
         h('span', {class: 'goodtext'}, t(redriven ? 'dl_done' : 'dl_pending', {name: nameOf(letter)})),
         h('div', {class: 'command'}, h('span', {class: 'soft'}, t('equivalent')), h('code', {}, command(letter))),
       );
-      reload();
     } catch (failure) {
-      fill(status, h('span', {class: 'badtext'}, failure.message));
+      fill(status, h('span', {class: 'badtext'}, `${nameOf(letter)}: ${failure.message}`));
     }
-    status.scrollIntoView({block: 'nearest'});
+    restart();
+    reload();
   }
 
-  const row = (topic, l) => [
-    h('a', {href: recordRoute(l.topic, l.partition, l.offset)}, nameOf(l)),
-    h('a', {href: recordRoute(topic, l.record.partition, l.record.offset)}, moment(l.record.time)),
-    l.record.keySize < 0 ? '–' : briefOf(l.record, 'key', ''),
-    [l.message, l.copyError].filter(Boolean).join(' '),
-    count(Number(l.deliveries ?? -1)),
-    ['deleted', 'replaced'].includes(l.state)
-      ? t('dl_gone')
-      : known.may.redrive.includes(l.topic) &&
-        h('button', {title: command(l), onclick: () => redrive(l)}, t('dl_redrive')),
-  ];
+  function row(topic, l) {
+    const isGone = l.state === 'deleted' || l.state === 'replaced';
+    return [
+      [
+        isGone ? nameOf(l) : h('a', {href: recordRoute(l.topic, l.partition, l.offset)}, nameOf(l)),
+        l.state === 'unknown' && h('span', {class: 'tag quiet', title: t('dl_unknownhint')}, t('dl_unknown')),
+      ],
+      h('a', {href: recordRoute(topic, l.record.partition, l.record.offset)}, moment(l.record.time)),
+      l.record.keySize < 0 ? '–' : briefOf(l.record, 'key', ''),
+      [l.reason, l.copyError].filter(Boolean).join(' '),
+      count(l.deliveries ?? -1),
+      isGone || l.state === 'unread'
+        ? t(isGone ? 'dl_gone' : 'dl_unread')
+        : known.may.redrive.includes(l.topic) &&
+          h(
+            'button',
+            // The ID keeps the focus with its record when rows are added.
+            {id: 'redrive:' + sourceOf(l), title: command(l), onclick: ({target}) => redrive(l, target)},
+            t('dl_redrive'),
+          ),
+    ];
+  }
+
+  function draw({topic, letters, rest, looked, total, hasGaps}) {
+    const listed = [...letters.values()].sort((a, b) => b.record.time - a.record.time).slice(0, steps * ROWS);
+    const isShort = rest !== '' && listed.length < steps * ROWS;
+    const further = () => {
+      steps++;
+      load().then(release);
+    };
+    show(
+      listed.length > 0 &&
+        listTable(
+          [[t('dl_source')], [t('time')], [t('key'), 'minor'], [t('why')], [t('dl_deliveries'), 'num'], ['']],
+          listed.map(l => row(topic, l)),
+        ),
+      hasGaps && h('span', {class: 'warntext'}, t('dl_partial', {topic})),
+      !hasGaps && rest === '' && listed.length === 0 && h('span', {class: 'soft'}, t('dl_none')),
+      isShort &&
+        h('span', {class: 'soft'}, t('searched', {looked: count(looked), total: count(total), found: letters.size})),
+      (rest !== '' || listed.length < letters.size) &&
+        h('button', {id: 'older-letters', onclick: further}, t(isShort ? 'searchon' : 'older')),
+      h('a', {href: routeOf(topic, {header: '__dlq.errors.group=' + group})}, t('dl_all', {topic})),
+    );
+  }
 
   const load = inTurn(async () => {
     const topic = known.deadLetterTopic;
     if (!known.may.readDeadLetters)
-      return fill(list, h('p', {class: 'soft'}, t(topic ? 'dl_denied' : 'dl_notopic', {topic})));
+      return show(h('p', {class: 'soft'}, t(topic ? 'dl_denied' : 'dl_notopic', {topic})));
+    const mine = (search ??= {topic, letters: new Map(), requests: 0, looked: 0});
     try {
-      const {letters, whole} = await search(topic, header, group);
-      return renew(
-        list,
-        letters.length > 0 &&
-          listTable(
-            [[t('dl_source')], [t('time')], [t('key'), 'minor'], [t('why')], [t('dl_deliveries'), 'num'], ['']],
-            letters.map(l => row(topic, l)),
-          ),
-        h(
-          'p',
-          {class: 'soft'},
-          !whole ? t('dl_partial', {topic}) : letters.length === 0 && t('dl_none'),
-          ' ',
-          h('a', {href: routeOf(topic, {header})}, t('dl_all', {topic})),
-        ),
-      );
+      while (mine.rest !== '' && mine.letters.size < steps * ROWS && mine.requests < steps * REQUESTS_PER_STEP) {
+        const canContinue = await readPage(group, mine);
+        if (!canContinue) break;
+      }
+      return draw(mine);
     } catch (failure) {
       // The topic may be created only with the first dead letter.
-      if (failure.status === 404) return renew(list, h('p', {class: 'soft'}, t('dl_none')));
+      if (failure.status === 404) return show(h('p', {class: 'soft'}, t('dl_none')));
       searched = {state: '', atMs: 0};
-      return renew(list, h('p', {class: 'badtext'}, t('failed', {why: failure.message})));
+      return show(h('p', {class: 'badtext'}, t('failed', {why: failure.message})));
     }
   });
+
+  function restart() {
+    search = null;
+    load();
+  }
 
   return g => {
     known = g;
     fill(unwritten, g.archiving > 0 && tn('dl_archiving', g.archiving));
+    if (!list.matches(':hover')) release();
+    if (isHeld) keepInPlace(list);
     const state = JSON.stringify([g.deadLetterTopic, g.may, g.failed, g.dead, g.archiving]);
     if (state !== searched.state || Date.now() - searched.atMs > EVERY_MS) {
       searched = {state, atMs: Date.now()};
-      load();
+      restart();
     }
     return section;
   };
 }
 
-const nameOf = letter => t('record', {name: t('move', letter), offset: letter.offset});
+/** Scrolls after the current update of the page, so that the element stays where it is although the content above it changes. */
+function keepInPlace(element) {
+  const {top} = element.getBoundingClientRect();
+  queueMicrotask(() => scrollBy(0, element.getBoundingClientRect().top - top));
+}
 
-/** Returns those of the newest dead letters whose records were not redriven, and whether no others can be newer. */
-async function search(topic, header, group) {
-  const letters = [];
-  let page = null;
-  for (let i = 0; i < MAX_REQUESTS && letters.length < LIMIT && page?.rest !== ''; i++) {
-    page = await get('records', {topic, header, limit: LIMIT, at: page?.rest});
-    for (const record of page.records) {
-      const letter = parse(await headersOf(topic, record));
-      if (letter.group !== group || !letter.topic || !/^\d+:\d+$/.test(`${letter.partition}:${letter.offset}`))
-        continue;
-      const found = await stateOf(letter);
-      if (found.state !== 'pending' && found.state !== 'completed') letters.push({...letter, ...found, record});
-    }
+/** Adds the next page to a search, and returns false if only unavailable partitions remain. */
+async function readPage(group, search) {
+  const page = await get('group/letters', {
+    group,
+    topic: search.topic,
+    limit: search.requests++ === 0 ? ROWS : PAGE,
+    at: search.rest,
+  });
+  // A record that has failed several times is listed with its last dead letter.
+  for (const letter of page.letters) {
+    const other = search.letters.get(sourceOf(letter));
+    if (!other || other.record.time < letter.record.time) search.letters.set(sourceOf(letter), letter);
   }
-  letters.sort((a, b) => b.record.time - a.record.time);
-  return {letters: letters.slice(0, LIMIT), whole: page.rest === '' || letters.length >= LIMIT};
-}
-
-async function headersOf(topic, record) {
-  const isWhole =
-    record.headerCount === record.headers.length &&
-    record.headers.every(each => each.valueSize < 0 || bytesOf(each.value).length === each.valueSize);
-  return (isWhole ? record : await get('record', {topic, partition: record.partition, offset: record.offset})).headers;
-}
-
-/**
- * Returns the record's state, and the topic that has it now. A dead letter remains visible while its source is
- * unavailable, or hidden from the user.
- */
-async function stateOf({group, topic, topicId, partition, offset}) {
-  try {
-    return await get('group/dead', {group, topic, topicId, partition, offset});
-  } catch {
-    return {state: 'unknown'};
-  }
-}
-
-/** A copied record may have such headers of its own. The broker's headers follow them. */
-function parse(headers) {
-  const text = name => {
-    const value = headers.findLast(({key}) => key === PREFIX + name)?.value;
-    return value && new TextDecoder().decode(bytesOf(value));
-  };
-  return {
-    group: text('group'),
-    topic: text('topic'),
-    topicId: text('topic.id'),
-    copyError: text('copy.error'),
-    partition: text('partition'),
-    offset: text('offset'),
-    message: text('message'),
-    deliveries: text('delivery.count'),
-  };
+  const isUnavailable = page.leaderless.length + page.silent.length > 0;
+  search.total ??= page.looked + page.left;
+  search.looked += page.looked;
+  search.rest = page.rest;
+  search.isDamaged ||= page.unreadable.length + page.unexamined > 0;
+  search.hasGaps = search.isDamaged || isUnavailable;
+  return page.left > 0 || !isUnavailable;
 }

@@ -1,15 +1,20 @@
 // Reads JSON as text, one level at a time. No number is converted, so all digits are preserved, and nesting needs no stack.
 
 /** Returns the text without surrounding white space if it is a JSON object or array, otherwise null. */
-export function jsonOf(text) {
-  if (!/^\s*[{[]/.test(text)) return null;
+export const jsonOf = text => (/^\s*[{[]/.test(text) && !jsonErrorOf(text) ? text.trim() : null);
+
+/** Returns why the text is not JSON, or null if it is. A byte order mark is ignored. */
+export function jsonErrorOf(text) {
   try {
-    JSON.parse(text);
-    return text.trim();
-  } catch {
+    JSON.parse(text.replace(/^\ufeff/, ''));
     return null;
+  } catch (failure) {
+    return failure.message;
   }
 }
+
+/** Returns whether the text begins as JSON does, and not as a line like "[INFO] started". */
+export const startsLikeJson = text => /^\s*(\{\s*"|\[\s*["{[])/.test(text);
 
 export const hasMembers = json => /^[{[]\s*[^\s}\]]/.test(json);
 

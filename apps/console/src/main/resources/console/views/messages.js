@@ -2,7 +2,7 @@
 // The view state is stored in the URL, so that a reload, the Back button and a shared link show the same records.
 
 import {h, fill, renew, isSelected, count} from '../dom.js';
-import {getWithinQuota, pause} from '../net.js';
+import {expectTopic, getWithinQuota, pause} from '../net.js';
 import {t, tn} from '../words.js';
 import {recordDialog} from './record.js';
 import {exportDialog} from './record-export.js';
@@ -10,6 +10,7 @@ import {copy, linkTo} from './record-io.js';
 import {consumeCommand, isSearch, parametersOf, queryOf, routeOf, typesOf} from './record-query.js';
 import {MAX_RESENT, resendAllDialog} from './record-resend-all.js';
 import {queryForm} from './record-form.js';
+import {recordList} from './record-list.js';
 import {recordTable} from './record-table.js';
 import {noticeOf} from './record-words.js';
 
@@ -33,17 +34,10 @@ export function messages(topic, values) {
 
   const form = queryForm(() => wanted, go);
   const said = h('div', {class: 'row said', role: 'status'});
-  const copied = h('span', {class: 'soft', role: 'status'});
+  const outcome = h('div', {class: 'note outcome', role: 'status'});
   const exporter = h('button', {onclick: () => exportDialog(results())}, t('rec_export'));
   const resender = h('button', {hidden: true, onclick: resendAll}, t('rec_resendall'));
-  const tools = h(
-    'div',
-    {class: 'row tools'},
-    copied,
-    h('button', {onclick: copyLink}, t('rec_link')),
-    exporter,
-    resender,
-  );
+  const tools = h('div', {class: 'row tools'}, h('button', {onclick: copyLink}, t('rec_link')), exporter, resender);
   const notes = h('div', {class: 'notes'});
   const rows = recordTable(topic, () => wanted);
   const table = rows.element;
@@ -61,9 +55,9 @@ export function messages(topic, values) {
   async function copyLink() {
     try {
       await copy(linkTo(addressOf(wanted)), tools);
-      copied.textContent = t('rec_linkcopied');
+      outcome.textContent = t('rec_linkcopied');
     } catch (failure) {
-      copied.textContent = failure.message;
+      outcome.textContent = failure.message;
     }
   }
 
@@ -79,6 +73,7 @@ export function messages(topic, values) {
       !GAPS.some(gap => shown.answer[gap].length);
     return {
       topic,
+      topicId: shown.topicId,
       records: shown.listed,
       types: typesOf(wanted),
       complete,
@@ -92,7 +87,7 @@ export function messages(topic, values) {
     if (hasMore() && now.listed.length <= MAX_RESENT) await readOn(MAX_RESENT + 1 - now.listed.length);
     if (now !== shown) return;
     const sent = (target, words) => {
-      copied.textContent = words;
+      outcome.textContent = words;
       if (target === topic) reread();
     };
     resendAllDialog({...results(), sent});
@@ -100,7 +95,7 @@ export function messages(topic, values) {
 
   /** Returns whether more records remain to be read or listed. */
   function hasMore() {
-    return shown.rest !== '' || shown.listed.length < shown.records.size;
+    return shown.rest !== '' || shown.listed.length < shown.records.size();
   }
 
   function partitionsAre(n) {
@@ -112,7 +107,8 @@ export function messages(topic, values) {
   /** The state of one read: its results, its position, and whether it is still running. A newer read replaces it. */
   function nothing() {
     return {
-      records: new Map(),
+      topicId: undefined,
+      records: recordList(wanted.from === 'latest'),
       listed: [],
       decodeError: '',
       unexamined: 0,
@@ -133,6 +129,7 @@ export function messages(topic, values) {
       quotaWait: 0,
       cut: false,
       asked: Infinity,
+      followed: Date.now(),
     };
   }
 
@@ -141,7 +138,7 @@ export function messages(topic, values) {
     const {run} = now;
     return getWithinQuota(
       'records',
-      {topic, ...parametersOf(wanted), limit: most, at},
+      {topic, ...expectTopic(topic, now.topicId), ...parametersOf(wanted), limit: most, at},
       seconds => {
         now.quotaWait = seconds;
         if (now === shown) tell();
@@ -164,6 +161,7 @@ export function messages(topic, values) {
   /** Requests pages until the desired number of additional records is found or no records remain. */
   async function readOn(more = Number(wanted.limit)) {
     const now = shown;
+    now.records.fix(now.listed.length);
     now.enough = Math.min(now.enough, now.listed.length) + more;
     now.reading = !now.answer || now.rest !== '';
     if (now.answer) list();
@@ -177,24 +175,24 @@ export function messages(topic, values) {
         const answer = await ask(now.rest, Math.min(more, MAX_PAGE));
         if (over()) return;
         if (!now.answer) {
+          now.topicId = answer.id;
           now.total = answer.looked + answer.left;
           now.after = answer.after;
           now.scope = answer; // later requests include only the partitions that have more records
         }
         now.looked += answer.looked;
         now.rest = answer.rest;
-        take(answer);
+        now.records.append(take(answer));
+        list();
         // No progress means that another search is running or a schema is being fetched, so retry, unless a leader did not respond.
         const further = answer.looked > 0 || !isUnavailable(answer);
-        now.reading &&=
-          further && now.rest !== '' && settled(answer) < now.enough && (!wanted.live || answer.looked === 0);
+        now.reading &&= further && now.rest !== '' && !now.cut && now.records.settled(answer) < now.enough;
         tell();
-        // Pause so that a search uses at most 80% of one processor on each broker.
-        if (now.reading && isSearch(wanted)) await pause(Math.min(1000, (Date.now() - began) / 4));
+        if (now.reading) await breathe(began);
       }
     } catch (failure) {
       if (over()) return;
-      now.failure = failure;
+      fail(failure);
     }
     if (over()) return;
     now.reading = false;
@@ -210,44 +208,73 @@ export function messages(topic, values) {
     tell();
   }
 
-  /** Fetches the records written since the last read. If there are too many, only the latest are fetched. */
+  /** Pauses after a request, so that a search uses at most 80% of one processor on each broker. */
+  function breathe(began) {
+    return isSearch(wanted) && pause(Math.min(1000, (Date.now() - began) / 4));
+  }
+
+  /** The rows of a topic that no longer exists are dropped. */
+  function fail(failure) {
+    if (shown.topicId && (failure.status === 404 || failure.code === 'STALE')) read();
+    else shown.failure = failure;
+  }
+
+  /** Returns the pages of the records written since the last read, or null if they must be requested again. */
+  async function newPages(now) {
+    const pages = [];
+    let found = 0;
+    for (;;) {
+      const began = Date.now();
+      const page = await ask(pages.at(-1)?.rest ?? now.after, LIVE_AT_ONCE);
+      pages.push(page);
+      if (now !== shown || !wanted.live || !unavailable(page).every(p => unavailable(pages[0]).includes(p)))
+        return null;
+      found += page.records.length;
+      if (page.left === 0 || found >= LIVE_AT_ONCE) return pages;
+      await breathe(began);
+    }
+  }
+
+  /** Adds the records written since the last read, also while older ones are searched. Of too many, only the latest are added. */
   async function follow() {
     const now = shown;
-    now.asked = Infinity;
+    now.followed = Infinity;
     try {
-      const answer = await ask(now.after, LIVE_AT_ONCE);
-      if (now !== shown) return;
-      if (answer.partitions !== partitions && !wanted.partition) {
-        read();
-        return;
-      }
-      // A broker that made no progress is asked for the same records again.
-      if (answer.looked > 0 || answer.left === 0) {
-        now.after = answer.after;
-        now.passed += answer.left;
-      }
-      now.scope = answer;
-      now.enough = Math.max(now.enough, Math.min(now.enough + answer.records.length, LIVE_ROWS));
-      now.failure = null;
-      take(answer);
+      const pages = await newPages(now);
+      if (pages && pages[0].partitions !== partitions && !wanted.partition) read();
+      else if (pages) addNew(pages);
     } catch (failure) {
-      now.failure = failure;
+      if (now === shown) fail(failure);
     }
     if (now !== shown) return;
-    now.asked = Date.now();
+    now.asked = now.followed = Date.now();
     tell();
   }
 
-  /** Returns how many leading records are final. Beyond the time up to which all partitions have been read, there may be gaps. */
-  function settled({reached}) {
-    if (reached === undefined) return 0;
-    return [...shown.records.values()].filter(record =>
-      wanted.from === 'latest' ? record.time >= reached : record.time <= reached,
-    ).length;
+  function addNew(pages) {
+    // That no record has a field is known only at the end of a search, which following does not have.
+    const records = pages.flatMap(page =>
+      take({...page, notices: page.notices.filter(({code}) => code !== 'missing_field')}),
+    );
+    const added = shown.records.prepend(records.map(record => ({...record, fresh: true})));
+    const looked = pages.reduce((sum, page) => sum + page.looked, 0);
+    shown.looked += looked;
+    shown.total += looked;
+    shown.passed += pages.at(-1).left;
+    shown.after = pages[0].after;
+    shown.scope = pages[0];
+    shown.failure = null;
+    shown.enough = Math.max(shown.enough, Math.min(shown.enough + added, LIVE_ROWS));
+    const most = Math.max(LIVE_ROWS, shown.enough);
+    if (added > 0 && shown.records.size() > most) {
+      shown.records.keep(most);
+      shown.cut = true;
+    }
+    list();
   }
 
+  /** Notes what a response says about the search, and returns its records. */
   function take(answer) {
-    const first = !shown.answer;
     answer.unreadable.forEach(p => shown.unreadable.add(p));
     answer.lost.forEach(range => shown.lost.set(range.partition, range));
     shown.answer = {...answer, unreadable: [...shown.unreadable]};
@@ -256,26 +283,12 @@ export function messages(topic, values) {
     for (const notice of answer.notices)
       shown.notices.set(notice.code, {...notice, count: notice.count + (shown.notices.get(notice.code)?.count ?? 0)});
     partitionsAre(answer.partitions);
-    for (const record of answer.records) {
-      const key = record.partition + ':' + record.offset;
-      if (!shown.records.has(key)) shown.records.set(key, {...record, id: key, fresh: !first && wanted.live});
-    }
-    list();
+    return answer.records.map(record => ({...record, id: record.partition + ':' + record.offset, topicId: answer.id}));
   }
 
-  /** Shows the records in order, up to the limit. A response can contain more; those are shown with the next page. */
+  /** Shows the records up to the limit. A response can contain more; those are shown with the next page. */
   function list() {
-    const way = wanted.from === 'latest' ? -1 : 1;
-    const byOffset = (a, b) => way * (a.offset - b.offset);
-    const byTime = (a, b) => way * (a.time - b.time || a.partition - b.partition) || byOffset(a, b);
-    const sorted = [...shown.records.values()].sort(wanted.partition ? byOffset : byTime);
-    if (wanted.live) {
-      for (const old of sorted.splice(Math.max(LIVE_ROWS, shown.enough))) {
-        shown.records.delete(old.id);
-        shown.cut = true;
-      }
-    }
-    shown.listed = sorted.slice(0, shown.enough);
+    shown.listed = shown.records.all().slice(0, shown.enough);
     rows.show(shown.listed);
     table.classList.remove('old');
   }
@@ -285,7 +298,7 @@ export function messages(topic, values) {
     // Continuing after dropped rows would leave a gap.
     const rest = !shown.cut && hasMore();
     const searching = isSearch(wanted);
-    const found = searching ? records.size : shown.listed.length;
+    const found = searching ? records.size() : shown.listed.length;
     const missing = failure?.status === 404;
     const facts = {looked: count(looked), total: count(total), found: count(found)};
     const words =
@@ -326,6 +339,7 @@ export function messages(topic, values) {
           )
         : null,
       missing ? null : [...shown.lost.values()].map(lostNote),
+      records.hasInversion(shown.listed) && h('p', {class: 'soft'}, t('rec_order')),
       [...notices.values()].map(notice => h('p', {class: 'notice'}, noticeOf(notice))),
       decodeError && !unexamined ? h('p', {class: 'warntext'}, t('rec_notdecoded', {why: decodeError})) : null,
       scope && scope.asked < scope.partitions && !wanted.partition
@@ -340,7 +354,7 @@ export function messages(topic, values) {
     resender.disabled = table.hidden || reading;
     fill(
       below,
-      !reading && rest && !missing && !wanted.live
+      !reading && rest && !missing
         ? h(
             'button',
             {id: 'more', onclick: () => readOn()},
@@ -380,6 +394,7 @@ export function messages(topic, values) {
     const [p, o] = wanted.open.split(':');
     const mine = recordDialog({
       topic,
+      topicId: shown.topicId,
       partition: p,
       offset: o,
       current: () => wanted,
@@ -415,6 +430,7 @@ export function messages(topic, values) {
       notes,
       h('div', {class: 'wide'}, table),
       below,
+      outcome,
     ),
 
     reread,
@@ -422,13 +438,12 @@ export function messages(topic, values) {
     /** Handles a URL change within the same topic. */
     turn(to) {
       const before = wanted;
-      copied.textContent = '';
+      outcome.textContent = '';
       wanted = queryOf(to);
       form.show(wanted);
       const reading = settings => addressOf({...settings, open: '', live: '', columns: ''});
       // Pausing keeps the current rows. Records written during the pause are fetched on resume.
       if (reading(before) !== reading(wanted) || !shown.answer) read();
-      else if (wanted.live && !before.live) stop();
       else tell();
       if (shown.answer) rows.show(shown.listed);
       // Going back would also undo a column that was chosen in the dialog.
@@ -445,14 +460,9 @@ export function messages(topic, values) {
       const missing = shown.failure || shown.answer?.leaderless.length || shown.answer?.silent.length;
       const due =
         changed || (![400, 404].includes(shown.failure?.status) && Date.now() - shown.asked > MISSING_EVERY_MS);
-      if (missing && due && !shown.reading && shown.records.size <= Number(wanted.limit) && !isSelected(table)) read();
-      else if (
-        wanted.live &&
-        !shown.reading &&
-        shown.answer &&
-        Date.now() - shown.asked > LIVE_EVERY_MS &&
-        !isSelected(table)
-      )
+      if (missing && due && !shown.reading && shown.records.size() <= Number(wanted.limit) && !isSelected(table))
+        read();
+      else if (wanted.live && shown.answer && Date.now() - shown.followed > LIVE_EVERY_MS && !isSelected(table))
         follow();
     },
 
@@ -464,9 +474,8 @@ export function messages(topic, values) {
   };
 }
 
-function isUnavailable(answer) {
-  return answer.leaderless.length + answer.silent.length > 0;
-}
+const unavailable = answer => [...answer.leaderless, ...answer.silent];
+const isUnavailable = answer => unavailable(answer).length > 0;
 
 function listed(partitions) {
   return partitions.slice(0, 10).join(', ') + (partitions.length > 10 ? ' …' : '');

@@ -2,7 +2,7 @@
 
 import {h, fill, renew, count, moment} from '../dom.js';
 import {actionDialog, confirmationField, option, withName} from '../dialog.js';
-import {get, inTurn, post} from '../net.js';
+import {expectTopic, get, inTurn, post} from '../net.js';
 import {t, addWords} from '../words.js';
 import {age} from './lag.js';
 import {listTable} from './listing.js';
@@ -99,8 +99,16 @@ export function pendingRecords(group, reload) {
         ),
       ],
       async submit(data) {
-        const {topic, partition, offset} = r;
-        await post('group/remedy', {...Object.fromEntries(data), group, topic, partition, offset, remedy});
+        const {topic, topicId, partition, offset} = r;
+        await post('group/remedy', {
+          ...Object.fromEntries(data),
+          ...expectTopic(topic, topicId),
+          group,
+          topic,
+          partition,
+          offset,
+          remedy,
+        });
         load();
         reload();
       },
@@ -134,15 +142,15 @@ export function pendingRecords(group, reload) {
   const load = inTurn(async () => {
     loadedMs = Date.now();
     try {
-      const {records, problems, wallMs} = await get('group/pending', {group, blocking: blocking.checked});
+      const {records, problems, wallMs, topicIds} = await get('group/pending', {group, blocking: blocking.checked});
       renew(
         list,
         records.length > 0
           ? listTable(
               [[t('pend_record')], [t('key')], [t('pend_age'), 'num'], [t('dl_deliveries'), 'num'], [t('why')], ['']],
-              records.map(r => row(r, wallMs)),
+              records.map(r => row({...r, topicId: topicIds[r.topic]}, wallMs)),
             )
-          : h('p', {class: 'soft'}, t('pend_none')),
+          : problems.length === 0 && h('p', {class: 'soft'}, t('pend_none')),
         problems.slice(0, 5).map(text => h('p', {class: 'warntext'}, text)),
       );
     } catch (failure) {

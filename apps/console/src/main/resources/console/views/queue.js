@@ -1,6 +1,7 @@
 // The page of a share group: the state of its records, its problems, members and settings.
 
 import {h, count} from '../dom.js';
+import {figure} from '../figures.js';
 import {t, tn, addWords} from '../words.js';
 import {deadLetters} from './dead-letters.js';
 import {age, diagnosisOf, hasNoMembers, lagOf} from './lag.js';
@@ -69,7 +70,9 @@ addWords({
   },
 });
 
-const COUNTS = ['waiting', 'inFlight', 'blocked', 'delayed', 'dead'];
+/** The numbers that only the leader of a partition knows. */
+const LIVE_COUNTS = ['waiting', 'inFlight', 'blocked'];
+const COUNTS = [...LIVE_COUNTS, 'delayed', 'dead'];
 const HOLDERS_SHOWN = 5;
 const hostOf = ({host}) => host.replace(/^\//, '');
 
@@ -81,8 +84,9 @@ export function queueView(group, reload) {
     problems(g),
     summary(g),
     partitions(g, pager),
-    pending(g),
+    // A redrive lengthens the list of pending records, which would move the dead letters if it were above them.
     dead(g),
+    pending(g),
     !hasNoMembers(g) && members(g),
     g.settings && settings(g),
   ];
@@ -114,7 +118,9 @@ function summary(g) {
       'div',
       {class: 'row facts'},
       fact(t('lag'), lagOf(g)),
-      COUNTS.map(name => fact(t('q_' + name), count(g[name]), t('qhint_' + name))),
+      COUNTS.map(name =>
+        fact(t('q_' + name), figure(g[name], LIVE_COUNTS.includes(name) && g.unmeasured), t('qhint_' + name)),
+      ),
       fact(t('lag_diagnosis'), diagnosisOf(g)),
       fact(t('type'), g.type),
       fact(t('coordinator'), String(g.coordinator)),

@@ -30,7 +30,7 @@ const FORMULA = /(^|[;\t\r\n])(?=(?:"|[^\S\t\r\n])*[=+\-@＝＋－＠])/g;
  * @param complete whether the list contains all results
  * @param command returns the equivalent command line, with or without uncommitted records
  */
-export function exportDialog({topic, records, types, complete, command}) {
+export function exportDialog({topic, topicId, records, types, complete, command}) {
   const status = h('p', {class: 'soft', role: 'status'});
   const say = text => {
     status.textContent = text;
@@ -64,7 +64,11 @@ export function exportDialog({topic, records, types, complete, command}) {
         say(t('rec_exported', {n: count(i + 1), all: count(records.length)}));
         const record = await completed(
           listed,
-          recordLoader({topic, partition: listed.partition, offset: listed.offset, ...types}, say, () => dialog.open),
+          recordLoader(
+            {topic, topicId, partition: listed.partition, offset: listed.offset, ...types},
+            say,
+            () => dialog.open,
+          ),
         );
         if (!dialog.open) return;
         lines.push(csv ? csvLine(csvCells(topic, record)) : jsonLine(topic, record));

@@ -1,7 +1,7 @@
 // Loads complete records, and passes data to the clipboard or a file.
 
 import {h} from '../dom.js';
-import {getWithinQuota, pause} from '../net.js';
+import {expectTopic, getWithinQuota, pause} from '../net.js';
 import {t} from '../words.js';
 import {bytesOf} from './content.js';
 
@@ -9,16 +9,16 @@ const DECODING_ATTEMPTS = 30;
 const DECODING_PAUSE_MS = 200;
 
 /**
- * Returns a loader for the record at {topic, partition, offset}.
+ * Returns a loader for the record at {topic, topicId, partition, offset}. It fails if the topic has been created again.
  * `status` receives a text while the loader waits, and '' afterwards. Loading is abandoned once `wanted()` returns false.
  */
-export function recordLoader(position, status, wanted) {
+export function recordLoader({topicId, ...position}, status, wanted) {
   /** Fetches the record with one chunk of each field. `decoding` is set in the result if the schema registry is not responding. */
   async function piece(skip) {
     for (let attempt = 1; ; attempt++) {
       const record = await getWithinQuota(
         'record',
-        {...position, skip},
+        {...position, ...expectTopic(position.topic, topicId), skip},
         n => status(n ? t('quotawait', {n}) : ''),
         wanted,
       );

@@ -21,8 +21,11 @@ const USUAL = {
   open: '',
 };
 
-export const queryOf = values =>
-  Object.fromEntries(Object.keys(USUAL).map(name => [name, values.get(name) ?? USUAL[name]]));
+export function queryOf(values) {
+  const query = Object.fromEntries(Object.keys(USUAL).map(name => [name, values.get(name) ?? USUAL[name]]));
+  // New records are added at the top, which is their place only in a list that begins with the newest.
+  return query.from === 'latest' ? query : {...query, live: ''};
+}
 
 export function routeOf(topic, query) {
   const unusual = Object.entries(query).filter(([name, value]) => value !== USUAL[name]);

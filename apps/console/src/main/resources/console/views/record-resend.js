@@ -3,23 +3,26 @@
 
 import {h, fill} from '../dom.js';
 import {actionDialog, commandLine, shellWord} from '../dialog.js';
-import {get, inTurn, post} from '../net.js';
+import {expectTopic, get, inTurn} from '../net.js';
 import {printableLines} from '../printable.js';
 import {t, addWords} from '../words.js';
 import {bytesOf, contentOf} from './content.js';
 import {hasMembers, jsonOf, membersOf} from './json.js';
 import {recordLoader} from './record-io.js';
+import {idempotentWriter, jsonCheck} from './record-write.js';
 
 addWords({
   en: {
     resend_schema: '{part} (encoded with schema {id})',
     resend_escaped: 'This text contains control characters:',
     resend_fixed: '{part}: copied unchanged, because it is binary, not decoded, or too large to edit here.',
+    resend_mixed: '{part}: copied unchanged, because editing would change its mixed line ends.',
   },
   ko: {
     resend_schema: '{part} (스키마 {id} 적용)',
     resend_escaped: '이 텍스트에는 제어 문자가 있습니다:',
     resend_fixed: '{part}: 바이너리이거나 디코딩되지 않았거나 너무 커서 편집할 수 없으므로 그대로 복사합니다.',
+    resend_mixed: '{part}: 여러 종류의 줄바꿈이 섞여 있어 편집하면 바뀌므로 그대로 복사합니다.',
   },
 });
 
@@ -39,13 +42,18 @@ function editor(record, part) {
   const id = record[part + 'Schema'];
   const field = id === undefined ? part : part + 'Decoded';
   const {text, schema} = record[field + 'Size'] <= MAX_EDITED_BYTES ? contentOf(bytesOf(record[field] ?? '')) : {};
-  // A text area would remove carriage returns.
-  if (text === undefined || schema !== undefined || text.includes('\r'))
-    return {element: h('p', {class: 'soft'}, t('resend_fixed', {part: t(part)})), changed: () => undefined};
+  const fixed = why => ({element: h('p', {class: 'soft'}, t(why, {part: t(part)})), changed: () => undefined});
+  if (text === undefined || schema !== undefined) return fixed('resend_fixed');
+  // A text area has only line feeds, so an edited text gets its line ends back. In JSON, they have no meaning.
+  const lineEnds = [...new Set(text.match(/\r\n?|\n/g))];
+  if (lineEnds.length > 1 && !jsonOf(text)) return fixed('resend_mixed');
   const json = id !== undefined && jsonOf(text);
   const shown = json ? indented(json) : text;
   const rows = Math.min(12, Math.max(part === 'key' ? 1 : 3, shown.split('\n').length));
   const area = h('textarea', {rows, spellcheck: 'false'}, shown);
+  const original = area.value;
+  const edited = () => area.value.replaceAll('\n', lineEnds[0] ?? '\n');
+  const check = jsonCheck(area, part);
   const title = id === undefined ? t(part) : t('resend_schema', {part: t(part), id});
   // A text area cannot show control characters, so a copy with escapes follows it.
   const escaped = h('div');
@@ -56,15 +64,18 @@ function editor(record, part) {
   area.oninput();
   return {
     part,
-    element: [h('label', {class: 'field'}, h('span', {}, title), area), escaped],
-    changed: () => (area.value === shown ? undefined : area.value),
+    element: [h('label', {class: 'field'}, h('span', {}, title), area), escaped, check.element],
+    changed: () => (area.value === original ? undefined : edited()),
+    // The broker checks a text that has a schema.
+    verify: () => id === undefined && jsonOf(text) && check.verify(),
     jq: () =>
-      `${json ? '--argjson' : '--arg'} v ${shellWord(area.value.replace(json ? /\n */g : /^/, ''))} '.${field} = $v'`,
+      `${json ? '--argjson' : '--arg'} v ${shellWord(json ? area.value.replace(/\n */g, '') : edited())} '.${field} = $v'`,
   };
 }
 
 /** @param done called with the topic, partition and offset of the new record */
-export function resendDialog({topic, partition, offset}, done) {
+export function resendDialog({topic, topicId, partition, offset}, done) {
+  const write = idempotentWriter();
   let editors = [];
   const changes = () => editors.filter(it => it.changed() !== undefined);
   const content = h('div', {class: 'stack'});
@@ -133,7 +144,9 @@ export function resendDialog({topic, partition, offset}, done) {
         changes().some(it => it.part === 'key') && '--no-keep-partitions',
       ),
     async submit(data) {
-      const written = await post('record/resend', {
+      changes().forEach(it => it.verify());
+      const written = await write('record/resend', {
+        ...expectTopic(topic, topicId),
         topic: data.get('topic'),
         partition: data.get('partition'),
         source: topic,
@@ -147,7 +160,7 @@ export function resendDialog({topic, partition, offset}, done) {
   target.select();
   suggest();
   recordLoader(
-    {topic, partition, offset},
+    {topic, topicId, partition, offset},
     text => fill(content, text),
     () => content.isConnected,
   )

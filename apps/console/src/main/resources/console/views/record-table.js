@@ -50,8 +50,12 @@ export function recordTable(topic, current) {
     const load = async () => {
       const wanted = () => cells[0].isConnected;
       if (!wanted()) return;
-      const {partition, offset} = record;
-      const whole = await recordLoader({topic, partition, offset, ...typesOf(current())}, () => {}, wanted).piece(0);
+      const {topicId, partition, offset} = record;
+      const whole = await recordLoader(
+        {topic, topicId, partition, offset, ...typesOf(current())},
+        () => {},
+        wanted,
+      ).piece(0);
       const json = jsonValueOf(whole);
       show(json, whole.decoding ? t('rec_registryslow') : json === undefined && t('rec_columnlarge'));
     };

@@ -49,6 +49,8 @@ addWords({
     rec_uploadlag: 'upload lag {age}',
     rec_compacted: 'compacted',
     rec_retention: 'retention {retention}',
+    rec_order:
+      'Timestamps are out of order. Each partition is listed by offset, and partitions are merged by timestamp.',
     rec_fromlatest: 'Newest first',
     rec_fromearliest: 'Oldest first',
     rec_fromoffset: 'From offset',
@@ -61,6 +63,7 @@ addWords({
     rec_resendpartial: 'The search is not complete, so some results may not be sent.',
     rec_resendmany: 'There are more than {n} results. Narrow the search, or use the command.',
     rec_resentall: 'Sent {n} of {all} to {topic}.',
+    rec_resentmaybe: 'The next one may also have been written.',
     rec_resendrest: 'Send the rest',
     rec_where: 'Expression (CEL)',
     rec_keyType: 'Key type',
@@ -131,6 +134,8 @@ addWords({
     rec_uploadlag: '업로드 지연 {age}',
     rec_compacted: '컴팩션',
     rec_retention: '보존 {retention}',
+    rec_order:
+      '타임스탬프가 순서대로가 아닙니다. 각 파티션은 오프셋 순서로 표시하고, 파티션끼리는 타임스탬프 순서로 합칩니다.',
     rec_fromlatest: '최신순',
     rec_fromearliest: '오래된 순',
     rec_fromoffset: '오프셋부터',
@@ -142,6 +147,7 @@ addWords({
     rec_resendpartial: '검색이 완전하지 않아 일부 결과가 빠질 수 있습니다.',
     rec_resendmany: '결과가 {n}개를 넘습니다. 검색 범위를 좁히거나 명령을 사용하세요.',
     rec_resentall: '{all}개 중 {n}개를 {topic} 토픽에 보냈습니다.',
+    rec_resentmaybe: '다음 레코드도 기록되었을 수 있습니다.',
     rec_resendrest: '나머지 보내기',
     rec_where: '표현식 (CEL)',
     rec_keyType: '키 타입',

@@ -19,7 +19,7 @@ const SHOWN_BYTES = 64 << 10;
  * @param beside returns a function that opens the previous (-1) or next (1) record in the list, if that record exists
  * @param resent called with the topic to which a copy was written
  */
-export function recordDialog({topic, partition, offset, current, beside, resent, closed}) {
+export function recordDialog({topic, topicId, partition, offset, current, beside, resent, closed}) {
   const {find} = current();
   const name = `${topic}-${partition}`;
   const said = h('span', {class: 'goodtext', role: 'status'});
@@ -60,7 +60,7 @@ export function recordDialog({topic, partition, offset, current, beside, resent,
   );
 
   const loader = recordLoader(
-    {topic, partition, offset, ...typesOf(current())},
+    {topic, topicId, partition, offset, ...typesOf(current())},
     text => {
       said.textContent = text;
     },
@@ -71,7 +71,7 @@ export function recordDialog({topic, partition, offset, current, beside, resent,
     {
       hidden: true,
       onclick: () =>
-        resendDialog({topic, partition, offset}, written => {
+        resendDialog({topic, topicId, partition, offset}, written => {
           said.className = 'goodtext';
           fill(
             said,

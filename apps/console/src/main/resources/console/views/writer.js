@@ -2,9 +2,10 @@
 
 import {h, fill} from '../dom.js';
 import {commandLine} from '../dialog.js';
-import {post} from '../net.js';
 import {t, currentLanguage} from '../words.js';
+import {startsLikeJson} from './json.js';
 import {noticesOf, writtenText} from './record-placement.js';
+import {idempotentWriter, jsonCheck} from './record-write.js';
 
 const ALL = 'all';
 
@@ -29,7 +30,8 @@ export function writer(topic, done) {
   const value = h('textarea', {name: 'value', rows: 3}, draft.value);
   const tombstone = h('input', {type: 'checkbox', checked: draft.tombstone});
   const headers = h('div', {class: 'stack'}, draft.headers.map(headerRow));
-  const button = h('button', {class: 'main'}, t('write'));
+  const json = jsonCheck(value, 'value');
+  const write = idempotentWriter();
   const form = h(
     'form',
     {class: 'stack record-writer', oninput: refresh, onsubmit: submit},
@@ -42,8 +44,14 @@ export function writer(topic, done) {
     ),
     h('label', {class: 'field'}, t('value'), value),
     headers,
-    h('div', {class: 'row'}, button, h('button', {type: 'button', onclick: addHeader}, t('rec_addheader'))),
+    h(
+      'div',
+      {class: 'row'},
+      h('button', {class: 'main'}, t('write')),
+      h('button', {type: 'button', onclick: addHeader}, t('rec_addheader')),
+    ),
     said,
+    json.element,
     h('div', {class: 'command'}, h('span', {class: 'soft'}, t('equivalent')), code),
   );
   const element = h('details', {hidden: true, open: draft.open}, h('summary', {}, t('writeone')), form);
@@ -116,17 +124,15 @@ export function writer(topic, done) {
     record.headers.forEach(([name, text], i) =>
       Object.assign(values, {[`header.${i}.key`]: name, [`header.${i}.value`]: text}),
     );
-    button.disabled = true;
     try {
-      const written = await post('messages', values);
+      if (startsLikeJson(values.value ?? '')) json.verify();
+      const written = await write('messages', values);
       said.className = 'goodtext';
       fill(said, writtenText(written), noticesOf(written));
       done();
     } catch (failure) {
       said.className = 'badtext';
       said.textContent = failure.message;
-    } finally {
-      button.disabled = false;
     }
   }
 
