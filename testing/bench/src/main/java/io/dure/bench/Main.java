@@ -23,12 +23,13 @@ import picocli.CommandLine.Option;
       Tiering.class,
       DistantStore.class,
       Large.class,
+      Sizes.class,
       RegistryLoads.class,
       CommandLine.HelpCommand.class
     },
     footer = "%nWithout clients: ./dev bench controller, and ./dev bench micro.",
     synopsisSubcommandLabel =
-        "(compare | load | cost | mirror | backup | tiered | store | large | registry)")
+        "(compare | load | cost | mirror | backup | tiered | store | large | sizes | registry)")
 final class Main {
   static final Map<String, Object> ACKS_ALL = Map.of("acks", "all");
 

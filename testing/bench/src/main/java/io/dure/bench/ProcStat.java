@@ -20,18 +20,28 @@ final class ProcStat {
   private static final double TICKS_PER_SECOND = 100;
 
   private static final int UTIME = 11;
+  private static final int CHILDREN_UTIME = 13;
 
   private ProcStat() {}
 
   /** Returns the total user and system CPU time of the processes, in seconds. */
   static double cpuSeconds(List<Long> pids) {
+    return cpuSeconds(pids, UTIME);
+  }
+
+  /** Returns the total CPU time of this process's children that have exited, in seconds. */
+  static double exitedChildrenCpuSeconds() {
+    return cpuSeconds(List.of(ProcessHandle.current().pid()), CHILDREN_UTIME);
+  }
+
+  private static double cpuSeconds(List<Long> pids, int userField) {
     double ticks = 0;
     for (long pid : pids) {
       String stat = read(pid, "stat");
       if (!stat.isEmpty()) {
         // The name in parentheses may contain spaces, so count the fields after it.
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-        ticks += Long.parseLong(fields[UTIME]) + Long.parseLong(fields[UTIME + 1]);
+        ticks += Long.parseLong(fields[userField]) + Long.parseLong(fields[userField + 1]);
       }
     }
     return ticks / TICKS_PER_SECOND;

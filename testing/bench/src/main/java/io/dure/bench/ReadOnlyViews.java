@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * Runs the read-only commands and the console's pages on a {@link LinkedTopic}. Each must succeed.
  */
 final class ReadOnlyViews {
-  private static final String COMMANDS =
+  static final String COMMANDS =
 """
 topic describe linked
 topic list --long
@@ -51,7 +51,7 @@ upgrade status
 audit
 """;
 
-  private static final String PAGES =
+  static final String PAGES =
 """
 api/topics api/topic?topic=linked api/topic/summary?topic=linked api/rights?topic=linked
 api/topic/rates?topic=linked api/topic/producers?topic=linked api/topic/settings?topic=linked
@@ -116,6 +116,14 @@ api/security api/security/users api/security/quotas metrics health/ready
     }
   }
 
+  /** Replaces the placeholders of a command or a page. */
+  static String fill(String template, long offset, long timeMs) {
+    return template
+        .replace("{offset}", Long.toString(offset))
+        .replace("{ms}", Long.toString(timeMs))
+        .replace("{time}", Instant.ofEpochMilli(timeMs).toString());
+  }
+
   private Figures showAll(List<String> templates, View view) throws InterruptedException {
     long offset = topic.records() / 3;
     long timeMs = topic.timestampMs(offset);
@@ -124,11 +132,7 @@ api/security api/security/users api/security/quotas metrics health/ready
     for (String template : templates) {
       long startNs = System.nanoTime();
       try {
-        view.show(
-            template
-                .replace("{offset}", Long.toString(offset))
-                .replace("{ms}", Long.toString(timeMs))
-                .replace("{time}", Instant.ofEpochMilli(timeMs).toString()));
+        view.show(fill(template, offset, timeMs));
       } catch (IOException e) {
         errors++;
         System.out.println("  " + e);
