@@ -32,7 +32,8 @@ case "${1:-}" in
     ;;
   *)
     main=@COMMAND_MAIN@ flags='@COMMAND_FLAGS@' cache=command
-    [ "${1:-}" != perf ] || flags="$flags -XX:TieredStopAtLevel=4"
+    select_compiler "$@"
+    flags="$flags $COMPILER"
     [ ! -t 1 ] || [ -n "${NO_COLOR:-}" ] || colour=-Ddure.colour=true
     flags="$flags -Ddure.terminals="
     for descriptor in 0 1 2; do

@@ -1,6 +1,24 @@
 # shellcheck shell=sh
-# Selects the garbage collector. Sourced by scripts/common.sh and copied into the launcher of the packages, so it must
-# work with any POSIX shell.
+# Selects the garbage collector and the JIT compiler. Sourced by scripts/common.sh and copied into the launcher of the
+# packages, so it must work with any POSIX shell.
+
+# select_compiler ARGUMENT…: sets COMPILER to the JVM flags that enable the optimizing compiler, if the command may move
+# many records. Only that compiler uses the processor's instructions for TLS, but it adds a third to a short command's
+# CPU time, even with these tenfold thresholds. Without it, the client would limit the measurement of perf.
+# shellcheck disable=SC2034 # the caller reads COMPILER
+select_compiler() {
+  COMPILER=
+  case "${1:-}" in
+    perf) COMPILER=-XX:TieredStopAtLevel=4 ;;
+    consume | produce)
+      for compiler_argument in "$@"; do
+        case "$compiler_argument" in -m | --message | --tombstone | -n | --max | --last) return 0 ;; esac
+      done
+      COMPILER='-XX:TieredStopAtLevel=4 -XX:FreqInlineSize=100 -XX:Tier4InvocationThreshold=50000'
+      COMPILER="$COMPILER -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000"
+      ;;
+  esac
+}
 
 # select_collector broker|command [CGROUP_DIRECTORY]: sets COLLECTOR to a JVM flag. It is empty
 # if the user has selected a collector, because the JVM does not start with two.

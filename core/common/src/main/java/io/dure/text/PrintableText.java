@@ -56,6 +56,9 @@ public final class PrintableText {
    * scripts and emoji need them.
    */
   public static boolean isControl(int c) {
+    if (c >= ' ' && c <= '~') {
+      return false;
+    }
     return Character.isISOControl(c)
         || (c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)
         || c == 0x061c

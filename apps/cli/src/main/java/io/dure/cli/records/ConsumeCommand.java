@@ -322,7 +322,7 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
     ConsumeFormat format = format(StandardStreams.isOutputTerminal());
     return record -> {
       if (cluster.json()) {
-        output.line(RecordJson.of(record, payload));
+        output.line(RecordJson.of(record, payload).getBytes(UTF_8)); // already escaped
       } else if (bytes) {
         output.write(format.format(record));
       } else {

@@ -22,7 +22,7 @@ record ConsumeEnds(Map<TopicPartition, Long> offsets) {
     return !assigned.isEmpty() && finished.size() == assigned.size();
   }
 
-  private long end(TopicPartition partition) {
+  long end(TopicPartition partition) {
     return offsets.getOrDefault(partition, 0L);
   }
 }

@@ -1,6 +1,7 @@
 package io.dure.cli.records;
 
 import io.dure.cli.terminal.StandardStreams;
+import io.dure.cli.terminal.TerminalOutput;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -95,21 +96,14 @@ final class ConsumeLoop {
     while (count < max) {
       long countBefore = count;
       ConsumerRecords<byte[], byte[]> polled = consumer.poll(POLL);
-      for (ConsumerRecord<byte[], byte[]> raw : polled) {
-        Optional<ConsumedRecord> record =
-            ends.isEmpty() || ends.get().includes(raw) ? selection.select(raw) : Optional.empty();
-        if (record.isEmpty()) {
-          continue;
-        }
-        if (!printer.print(record.get())) {
-          return false;
-        }
-        printed.put(
-            new TopicPartition(raw.topic(), raw.partition()),
-            new OffsetAndMetadata(raw.offset() + 1));
-        if (++count >= max) {
-          return true;
-        }
+      // A group writes each record separately, so that it notices early if the reader exits.
+      if (!(inGroup
+          ? print(polled, ends)
+          : TerminalOutput.standard().buffered(() -> print(polled, ends)))) {
+        return false;
+      }
+      if (count >= max) {
+        return true;
       }
       stalls.check();
       if (ends.isPresent() && (ends.get().pauseFinished(consumer) || stalls.isBlocked())) {
@@ -130,6 +124,28 @@ final class ConsumeLoop {
         committedNs = System.nanoTime();
         // If this commit fails, the next one includes these offsets.
         consumer.commitAsync(Map.copyOf(printed), (_, _) -> {});
+      }
+    }
+    return true;
+  }
+
+  /** Prints the selected records up to the maximum, and returns false if writing fails. */
+  private boolean print(ConsumerRecords<byte[], byte[]> polled, Optional<ConsumeEnds> ends) {
+    for (TopicPartition partition : polled.partitions()) {
+      long end = ends.map(it -> it.end(partition)).orElse(Long.MAX_VALUE);
+      for (ConsumerRecord<byte[], byte[]> raw : polled.records(partition)) {
+        Optional<ConsumedRecord> record =
+            count < max && raw.offset() < end ? selection.select(raw) : Optional.empty();
+        if (record.isEmpty()) {
+          continue;
+        }
+        if (!printer.print(record.get())) {
+          return false;
+        }
+        count++;
+        if (inGroup) {
+          printed.put(partition, new OffsetAndMetadata(raw.offset() + 1));
+        }
       }
     }
     return true;

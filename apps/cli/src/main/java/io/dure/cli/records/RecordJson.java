@@ -5,8 +5,6 @@ import io.dure.schema.SchemaDecoder;
 import io.dure.search.RecordData;
 import io.dure.search.SearchedRecord.RecordHeader;
 import io.dure.text.JsonWriter;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
@@ -58,10 +56,10 @@ final class RecordJson {
       json.raw(name, "null");
       return;
     }
-    json.put(name, new String(bytes, StandardCharsets.UTF_8));
-    try {
-      StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes));
-    } catch (CharacterCodingException noText) {
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    json.put(name, text);
+    // Decoding has replaced each invalid sequence.
+    if (!Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes)) {
       json.put(name + "Base64", Base64.getEncoder().encodeToString(bytes));
     }
   }

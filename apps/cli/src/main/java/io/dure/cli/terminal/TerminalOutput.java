@@ -1,6 +1,7 @@
 package io.dure.cli.terminal;
 
 import io.dure.text.PrintableText;
+import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -11,6 +12,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prints human-readable output, with aligned tables and with color on a terminal. Control
@@ -46,9 +49,14 @@ public final class TerminalOutput {
       new TerminalOutput(
           new FileOutputStream(FileDescriptor.out), Boolean.getBoolean("dure.colour"));
 
+  private static final int BUFFER_BYTES = 64 << 10;
+
   private final OutputStream out;
   private final boolean colored;
   private Optional<IOException> failure = Optional.empty();
+
+  /** Collects the output during {@link #buffered}. */
+  private @Nullable OutputStream buffer;
 
   TerminalOutput(OutputStream out, boolean colored) {
     this.out = out;
@@ -129,8 +137,43 @@ public final class TerminalOutput {
       return;
     }
     try {
-      out.write(bytes);
-      out.flush();
+      if (buffer != null) {
+        buffer.write(bytes);
+      } else {
+        out.write(bytes);
+        out.flush();
+      }
+    } catch (IOException e) {
+      failure = Optional.of(e);
+    }
+  }
+
+  /**
+   * Runs a task that prints many lines, and writes them with few system calls. All are written when
+   * this returns or throws. Calls must not be nested.
+   *
+   * @return the task's result, or false if writing has failed
+   */
+  public boolean buffered(BooleanSupplier task) {
+    var collected = new BufferedOutputStream(out, BUFFER_BYTES);
+    synchronized (this) {
+      buffer = collected;
+    }
+    boolean result;
+    try {
+      result = task.getAsBoolean();
+    } finally {
+      flush(collected);
+    }
+    return result && failure().isEmpty();
+  }
+
+  private synchronized void flush(OutputStream collected) {
+    buffer = null;
+    try {
+      if (failure.isEmpty()) {
+        collected.flush();
+      }
     } catch (IOException e) {
       failure = Optional.of(e);
     }

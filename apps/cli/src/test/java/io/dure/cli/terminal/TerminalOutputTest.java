@@ -2,6 +2,7 @@ package io.dure.cli.terminal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.dure.cli.terminal.TerminalOutput.Cell;
@@ -10,6 +11,7 @@ import io.dure.text.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +54,37 @@ class TerminalOutputTest {
 
     assertThat(new ObjectMapper().readTree(written.toByteArray()).get(0).asText()).isEqualTo(text);
     assertThat(written.toString(UTF_8).strip()).matches("[ -~]+");
+  }
+
+  @Test
+  void bufferedLinesAreWrittenTogetherEvenIfTheTaskFails() {
+    var output = new TerminalOutput(written, false);
+
+    assertThatThrownBy(() ->
+            output.buffered(() -> {
+              List.of("a", "b").forEach(output::line);
+              throw new IllegalStateException("written: " + written.size());
+            }))
+        .hasMessage("written: 0");
+    output.line("c");
+
+    assertThat(written.toString(UTF_8)).isEqualTo("a\nb\nc\n");
+  }
+
+  @Test
+  void failureToWriteBufferedLinesIsReported() throws IOException {
+    OutputStream closed = OutputStream.nullOutputStream();
+    closed.close();
+    var output = new TerminalOutput(closed, false);
+
+    boolean isWritten =
+        output.buffered(() -> {
+          output.line("a");
+          return true;
+        });
+
+    assertThat(isWritten).isFalse();
+    assertThat(output.failure()).isPresent();
   }
 
   @Test
