@@ -151,6 +151,7 @@ public final class ClusterConnection {
             settings,
             new DureAdmin(addresses, settings, sockets(), options.timeoutMs),
             new LeaderlessPartitions(settings));
+    latest.ifPresent(earlier -> earlier.dureAdmin().disconnect());
     latest = Optional.of(clients);
     return clients;
   }

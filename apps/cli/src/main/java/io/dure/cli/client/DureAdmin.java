@@ -14,7 +14,9 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -29,8 +31,9 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
- * The client for Dure's admin API. By default, each call opens a new connection to any broker and
- * throws the same exceptions as Kafka's Admin client. Thread-safe.
+ * The client for Dure's admin API. It calls any broker, and throws the same exceptions as Kafka's
+ * Admin client. Calls reuse the connections of earlier calls, so there are at most as many to a
+ * broker as there were concurrent calls. Thread-safe.
  */
 public final class DureAdmin {
   private static final int METADATA_TIMEOUT_MS = 3_000;
@@ -45,8 +48,7 @@ public final class DureAdmin {
    */
   private volatile List<String> addresses;
 
-  private final Map<String, KafkaExchange> idle = new ConcurrentHashMap<>();
-  private volatile boolean keepsConnection;
+  private final Map<String, Queue<KafkaExchange>> idle = new ConcurrentHashMap<>();
 
   /**
    * @param client the Kafka client settings for the same cluster
@@ -120,20 +122,31 @@ public final class DureAdmin {
     return send(address, request, timeoutMs);
   }
 
-  /** Makes later calls share a connection until the process ends, for a command with many calls. */
-  public void keepConnection() {
-    keepsConnection = true;
+  /** Closes the connections that are not in use. A later call connects again. */
+  void disconnect() {
+    for (Queue<KafkaExchange> connections : idle.values()) {
+      for (KafkaExchange each = connections.poll(); each != null; each = connections.poll()) {
+        try {
+          each.close();
+        } catch (IOException _) {
+          // The connection has no unsent data.
+        }
+      }
+    }
+  }
+
+  private Queue<KafkaExchange> idleAt(String address) {
+    return idle.computeIfAbsent(address, _ -> new ConcurrentLinkedQueue<>());
   }
 
   private <R> R send(String address, AdminRequest<R> request, int waitMs) throws IOException {
-    KafkaExchange kept = idle.remove(address);
-    KafkaExchange exchange = kept != null ? kept : open(address);
+    KafkaExchange exchange = connection(address);
     boolean isKept = false;
     try {
       exchange.socket().setSoTimeout(Math.max(1, waitMs));
       ByteBuffer frame =
           exchange.send(AdminFrame.request(exchange.clientId(), RequestCodec.encode(request)));
-      isKept = keepsConnection && idle.putIfAbsent(address, exchange) == null;
+      isKept = idleAt(address).add(exchange);
       ByteBuffer body = Schema.of(AdminFrame.Response.class).decode(frame).orThrow();
       return RequestCodec.decodeResponse(request, body);
     } catch (IOException e) {
@@ -154,17 +167,43 @@ public final class DureAdmin {
     }
   }
 
+  /**
+   * Returns a connection on which the broker has just responded. A change must not be sent on one
+   * that the broker closed while it was idle, because the outcome would then seem unknown.
+   */
+  private KafkaExchange connection(String address) throws IOException {
+    KafkaExchange kept = idleAt(address).poll();
+    if (kept != null) {
+      try {
+        probe(address, kept);
+        return kept;
+      } catch (IOException e) {
+        kept.close();
+        if (e instanceof SocketTimeoutException) {
+          disconnect(); // each other connection to a frozen broker would cost the timeout again
+          throw e;
+        }
+      }
+    }
+    return open(address);
+  }
+
+  /** Detects a frozen broker early, and learns the brokers to fall back on. */
+  private void probe(String address, KafkaExchange exchange) throws IOException {
+    exchange.socket().setSoTimeout(METADATA_TIMEOUT_MS);
+    Stream<String> brokers = exchange.metadata().brokers().stream().map(RawMetadata::address);
+    addresses =
+        Stream.of(Stream.of(address), addresses.stream(), brokers)
+            .flatMap(it -> it)
+            .distinct()
+            .toList();
+  }
+
   private KafkaExchange open(String address) throws IOException {
     InetSocketAddress target = ConnectionProbe.resolve(address);
     KafkaExchange exchange = sockets.open(target, METADATA_TIMEOUT_MS);
     try {
-      // The Metadata request detects a frozen broker early and returns the brokers to fall back on.
-      Stream<String> brokers = exchange.metadata().brokers().stream().map(RawMetadata::address);
-      addresses =
-          Stream.of(Stream.of(address), addresses.stream(), brokers)
-              .flatMap(it -> it)
-              .distinct()
-              .toList();
+      probe(address, exchange);
       if (exchange.maxLevel(Feature.DURE_VERSION.featureName()) < Feature.LOWEST_DURE_VERSION) {
         throw new UnsupportedVersionException(
             "This command requires Dure 0.4.0 or later. The broker at %s runs Apache Kafka or an earlier release."

@@ -210,11 +210,7 @@ public final class ShareGroups {
   /** Returns all partitions of the topics, and fails if a topic does not exist. */
   public static List<TopicPartition> partitions(Admin admin, List<String> topics)
       throws ExecutionException, InterruptedException {
-    var partitions = new ArrayList<TopicPartition>();
-    for (String topic : topics) {
-      partitions.addAll(Topics.partitions(Topics.describe(admin, topic), List.of()));
-    }
-    return partitions;
+    return Topics.partitions(Topics.describe(admin, topics), List.of());
   }
 
   /**

@@ -6,7 +6,10 @@ import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
 import io.dure.text.SimilarName;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -37,15 +40,36 @@ public final class Topics {
   /** Returns the description of a topic, and fails with a suggestion if it does not exist. */
   public static TopicDescription describe(Admin admin, String name)
       throws ExecutionException, InterruptedException {
-    try {
-      return Objects.requireNonNull(
-          admin.describeTopics(List.of(name)).allTopicNames().get().get(name));
-    } catch (ExecutionException failure) {
-      if (failure.getCause() instanceof UnknownTopicOrPartitionException) {
+    return Objects.requireNonNull(describe(admin, List.of(name)).get(name));
+  }
+
+  /** Like {@link #existing}, but fails with a suggestion if a topic does not exist. */
+  public static Map<String, TopicDescription> describe(Admin admin, Collection<String> names)
+      throws ExecutionException, InterruptedException {
+    Map<String, TopicDescription> found = existing(admin, names);
+    for (String name : names) {
+      if (!found.containsKey(name)) {
         throw missing(admin, List.of(name));
       }
-      throw failure;
     }
+    return found;
+  }
+
+  /** Describes the topics with one request, and returns those that exist in the given order. */
+  public static Map<String, TopicDescription> existing(Admin admin, Collection<String> names)
+      throws ExecutionException, InterruptedException {
+    var results = admin.describeTopics(new HashSet<>(names)).topicNameValues();
+    Map<String, TopicDescription> found = new LinkedHashMap<>();
+    for (String name : names) {
+      try {
+        found.put(name, Objects.requireNonNull(results.get(name)).get());
+      } catch (ExecutionException failure) {
+        if (!(failure.getCause() instanceof UnknownTopicOrPartitionException)) {
+          throw failure;
+        }
+      }
+    }
+    return found;
   }
 
   /** Returns the error for those of the topics that do not exist, with similar names. */
@@ -80,6 +104,12 @@ public final class Topics {
         .filter(index -> indexes.isEmpty() || indexes.contains(index))
         .mapToObj(index -> new TopicPartition(topic.name(), index))
         .toList();
+  }
+
+  /** Like {@link #partitions(TopicDescription, List)}, for one topic after another. */
+  public static List<TopicPartition> partitions(
+      Map<String, TopicDescription> topics, List<Integer> indexes) {
+    return topics.values().stream().flatMap(it -> partitions(it, indexes).stream()).toList();
   }
 
   /** A request about a topic. */

@@ -3,12 +3,12 @@ package io.dure.cli.files;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.ProgressLines;
+import io.dure.cli.terminal.RemainingWork;
 import io.dure.cli.terminal.TerminalOutput;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,8 +22,6 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = "Change the cluster to match YAML files.")
 public final class ApplyCommand implements Callable<Integer> {
-  private static final long PROGRESS_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
-
   @Mixin PlanOptions options = new PlanOptions();
 
   @Option(
@@ -43,8 +41,6 @@ public final class ApplyCommand implements Callable<Integer> {
       description =
           "Write the client files of new users here. A user without a password-file gets a generated password.")
   Optional<Path> clientFiles = Optional.empty();
-
-  private long reportedNs;
 
   @Override
   public Integer call() throws Exception {
@@ -67,8 +63,7 @@ public final class ApplyCommand implements Callable<Integer> {
       }
       String repeat = "run the command again to make the remaining changes";
       try (var _ = new ProgressLines(TerminalOutput.standardError(), repeat)) {
-        reportedNs = System.nanoTime();
-        plan.apply(this::report);
+        plan.apply(new RemainingWork("change")::report);
       }
       options.conclude(plan, summary(plan));
       plan.problems.requireNone("After removing the cause, " + repeat + ".");
@@ -85,13 +80,6 @@ public final class ApplyCommand implements Callable<Integer> {
           plan.problems.add(
               it.at.error(it + " needs --allow-loss: " + it.consequences.getFirst())));
       plan.problems.requireNone();
-    }
-  }
-
-  private void report(long left) {
-    if (left > 0 && System.nanoTime() - reportedNs >= PROGRESS_INTERVAL_NS) {
-      reportedNs = System.nanoTime();
-      TerminalOutput.standardError().line("  " + Plural.count(left, "change") + " left");
     }
   }
 

@@ -81,7 +81,6 @@ final class ClusterState {
   ClusterState(ClusterOptions cluster, Admin admin) {
     this.cluster = cluster;
     this.admin = admin;
-    cluster.connection().dureAdmin().keepConnection();
   }
 
   TeamClient teams() {

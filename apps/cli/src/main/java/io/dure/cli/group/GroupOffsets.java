@@ -17,6 +17,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -94,18 +96,16 @@ final class GroupOffsets {
   Plan planReset(List<String> topics, List<Integer> indexes, Position position)
       throws ExecutionException, InterruptedException {
     var plan = new Plan(new ArrayList<>(), new ArrayList<>());
-    for (String name : topics) {
-      TopicDescription topic = Topics.describe(admin, name);
-      for (Position.Resolved<TopicPartition> to :
-          Positions.resolve(admin, position, Topics.partitions(topic, indexes))) {
-        Optional<OffsetAndMetadata> previous = committed(to.partition());
-        plan.resets()
-            .add(
-                OffsetReset.to(
-                    Positions.requireInRange(to), previous.map(OffsetAndMetadata::offset)));
-        plan.changes()
-            .add(new Change(to.partition(), id(topic), previous, Optional.of(to.offset())));
-      }
+    Map<String, TopicDescription> described = Topics.describe(admin, topics);
+    for (var to : Positions.resolve(admin, position, Topics.partitions(described, indexes))) {
+      TopicPartition at = to.partition();
+      Optional<OffsetAndMetadata> previous = committed(at);
+      plan.resets()
+          .add(
+              OffsetReset.to(
+                  Positions.requireInRange(to), previous.map(OffsetAndMetadata::offset)));
+      plan.changes()
+          .add(new Change(at, topicId(described, at), previous, Optional.of(to.offset())));
     }
     return plan;
   }
@@ -122,22 +122,22 @@ final class GroupOffsets {
     for (TopicPartition it : offsets.keySet()) {
       topics.computeIfAbsent(it.topic(), _ -> new ArrayList<>()).add(it.partition());
     }
-    for (var indexes : topics.entrySet()) {
-      TopicDescription topic = Topics.describe(admin, indexes.getKey());
-      List<TopicPartition> partitions = Topics.partitions(topic, indexes.getValue());
-      for (var log : Positions.resolve(admin, new Position.Latest(), partitions)) {
-        TopicPartition at = log.partition();
-        Optional<Long> wanted = Objects.requireNonNull(offsets.get(at));
-        Optional<Long> offset = wanted.map(it -> Math.clamp(it, log.start(), log.end()));
-        if (!offset.equals(wanted)) {
-          outOfRange.add(
-              new Position.Resolved<>(at, log.start(), log.end(), wanted.orElseThrow())
-                  .outOfRange(at.toString()));
-        }
-        Optional<Long> previous = committed(at).map(OffsetAndMetadata::offset);
-        plan.resets().add(new OffsetReset<>(at, log.start(), log.end(), previous, offset));
-        plan.changes().add(new Change(at, id(topic), committed(at), offset));
+    Map<String, TopicDescription> described = Topics.describe(admin, topics.keySet());
+    var partitions = new ArrayList<TopicPartition>();
+    topics.forEach((name, indexes) ->
+        partitions.addAll(Topics.partitions(Objects.requireNonNull(described.get(name)), indexes)));
+    for (var log : Positions.resolve(admin, new Position.Latest(), partitions)) {
+      TopicPartition at = log.partition();
+      Optional<Long> wanted = Objects.requireNonNull(offsets.get(at));
+      Optional<Long> offset = wanted.map(it -> Math.clamp(it, log.start(), log.end()));
+      if (!offset.equals(wanted)) {
+        outOfRange.add(
+            new Position.Resolved<>(at, log.start(), log.end(), wanted.orElseThrow())
+                .outOfRange(at.toString()));
       }
+      Optional<Long> previous = committed(at).map(OffsetAndMetadata::offset);
+      plan.resets().add(new OffsetReset<>(at, log.start(), log.end(), previous, offset));
+      plan.changes().add(new Change(at, topicId(described, at), committed(at), offset));
     }
     if (!clamp && !outOfRange.isEmpty()) {
       throw new CommandException(
@@ -242,45 +242,35 @@ final class GroupOffsets {
   /** Returns the changes that undo a reset, except in topics that were deleted since. */
   Plan planUndo(Reset reset) throws ExecutionException, InterruptedException {
     var plan = new Plan(new ArrayList<>(), new ArrayList<>());
-    for (String name :
-        reset.changes().stream().map(it -> it.partition().topic()).distinct().toList()) {
-      Optional<String> topicId = currentId(name);
-      Map<TopicPartition, Change> changes = new HashMap<>();
-      var partitions = new ArrayList<TopicPartition>();
-      for (Change change : reset.changes()) {
-        if (change.partition().topic().equals(name)
-            && topicId.equals(Optional.of(change.topicId()))) {
-          changes.put(change.partition(), change);
-          partitions.add(change.partition());
-        }
+    var skipped = new LinkedHashSet<String>();
+    reset.changes().forEach(it -> skipped.add(it.partition().topic()));
+    Map<String, TopicDescription> described = Topics.existing(admin, skipped);
+    Map<TopicPartition, Change> changes = new LinkedHashMap<>();
+    for (Change change : reset.changes()) {
+      TopicPartition at = change.partition();
+      if (described.containsKey(at.topic()) && topicId(described, at).equals(change.topicId())) {
+        changes.put(at, change);
+        skipped.remove(at.topic());
       }
-      if (partitions.isEmpty()) {
-        warnings.accept("topic " + name + " was deleted after the reset and is skipped");
+    }
+    skipped.forEach(
+        it -> warnings.accept("topic " + it + " was deleted after the reset and is skipped"));
+    List<TopicPartition> partitions = List.copyOf(changes.keySet());
+    for (Position.Resolved<TopicPartition> now :
+        Positions.resolve(admin, new Position.Latest(), partitions)) {
+      Change change = Objects.requireNonNull(changes.get(now.partition()));
+      Optional<Long> offset = change.previous().map(OffsetAndMetadata::offset);
+      if (offset.filter(it -> it < now.start() || it > now.end()).isPresent()) {
+        warnings.accept(
+            "offset %d is out of range for %s; consumers will apply auto.offset.reset"
+                .formatted(offset.get(), now.partition()));
       }
-      for (Position.Resolved<TopicPartition> now :
-          Positions.resolve(admin, new Position.Latest(), partitions)) {
-        Change change = Objects.requireNonNull(changes.get(now.partition()));
-        Optional<Long> offset = change.previous().map(OffsetAndMetadata::offset);
-        if (offset.filter(it -> it < now.start() || it > now.end()).isPresent()) {
-          warnings.accept(
-              "offset %d is out of range for %s; consumers will apply auto.offset.reset"
-                  .formatted(offset.get(), now.partition()));
-        }
-        Optional<Long> current = committed(now.partition()).map(OffsetAndMetadata::offset);
-        plan.resets()
-            .add(new OffsetReset<>(now.partition(), now.start(), now.end(), current, offset));
-        plan.changes().add(change);
-      }
+      Optional<Long> current = committed(now.partition()).map(OffsetAndMetadata::offset);
+      plan.resets()
+          .add(new OffsetReset<>(now.partition(), now.start(), now.end(), current, offset));
+      plan.changes().add(change);
     }
     return plan;
-  }
-
-  private Optional<String> currentId(String topic) throws ExecutionException, InterruptedException {
-    try {
-      return Optional.of(id(Topics.describe(admin, topic)));
-    } catch (CommandException missing) {
-      return Optional.empty();
-    }
   }
 
   /** Commits an undo. The history is kept until it is complete, so that it can be retried. */
@@ -295,8 +285,8 @@ final class GroupOffsets {
     return Optional.ofNullable(committed.get(partition));
   }
 
-  private static String id(TopicDescription topic) {
-    return topic.topicId().toString();
+  private static String topicId(Map<String, TopicDescription> described, TopicPartition partition) {
+    return Objects.requireNonNull(described.get(partition.topic())).topicId().toString();
   }
 
   private void await(KafkaFuture<Void> change) throws ExecutionException, InterruptedException {

@@ -185,8 +185,8 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
       throw new CommandException("there is no offset for " + Plural.list("partition", selected));
     }
     if (options.partitions.isEmpty() && (target.shift.isPresent() || target.source.isPresent())) {
-      for (String topic : options.topics) {
-        var omitted = new ArrayList<>(Topics.partitions(Topics.describe(admin, topic), List.of()));
+      for (var topic : Topics.describe(admin, options.topics).values()) {
+        var omitted = new ArrayList<>(Topics.partitions(topic, List.of()));
         omitted.removeAll(partitions);
         if (!omitted.isEmpty()) {
           warn(

@@ -100,14 +100,11 @@ final class QueueResetCommand implements Callable<Integer>, RequiredAccess.Known
             ? started.stream().map(TopicPartition::topic)
             : options.topics.stream();
     options.select(names.sorted().toList(), position, "queue " + group + " has no start offsets");
-    var plan = new ArrayList<Position.Resolved<TopicPartition>>();
-    for (String topic : options.topics) {
-      plan.addAll(
-          Positions.resolve(
-              admin,
-              position,
-              Topics.partitions(Topics.describe(admin, topic), options.partitions)));
-    }
+    List<Position.Resolved<TopicPartition>> plan =
+        Positions.resolve(
+            admin,
+            position,
+            Topics.partitions(Topics.describe(admin, options.topics), options.partitions));
     plan.forEach(Positions::requireInRange);
     return plan;
   }

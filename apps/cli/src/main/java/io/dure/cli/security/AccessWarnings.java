@@ -38,7 +38,6 @@ final class AccessWarnings {
     this.cluster = cluster;
     this.admin = admin;
     timeoutMs = OptionalDetails.timeoutMs(cluster);
-    cluster.connection().dureAdmin().keepConnection();
   }
 
   /** Returns the warnings for a change in a team; none for an owner that may not read the ACLs. */

@@ -51,7 +51,6 @@ abstract class TeamAccessCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    cluster.connection().dureAdmin().keepConnection();
     TeamClient client = TeamCommand.client(cluster);
     Planned change = plan(TeamCommand.find(client, team), AclSyntax.principal(user));
     if (!consequences.confirm(

@@ -6,21 +6,27 @@ import static io.dure.text.ProgramName.DURE;
 import io.dure.base.TopicId;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.DureAdmin;
+import io.dure.cli.client.Topics;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.EarlierLocationsText;
+import io.dure.cli.terminal.RemainingWork;
+import io.dure.cli.terminal.TerminalOutput;
 import io.dure.rpc.AdminRequest.ListDeletedTopics;
 import io.dure.rpc.AdminRequest.PurgeTopic;
 import io.dure.text.Units;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import picocli.CommandLine.Option;
 
 /**
@@ -51,28 +57,57 @@ final class TopicPurge {
   int run(ClusterOptions cluster, Admin admin, List<String> names)
       throws ExecutionException, InterruptedException {
     DureAdmin dure = cluster.connection().dureAdmin();
+    Map<String, TopicDescription> existing =
+        id.isPresent() ? Map.of() : Topics.existing(admin, names);
     List<Uuid> live = new ArrayList<>();
     List<TopicId> deleted = new ArrayList<>();
+    Predicate<String> mayBeDeleted = mayBeDeleted(dure);
+    var unresolved = new RemainingWork("name");
+    int namesLeft = names.size();
     for (String name : names) {
-      Optional<Uuid> existing = id.isPresent() ? Optional.empty() : idOf(admin, name);
-      if (existing.isPresent()) {
-        requireUnambiguous(dure, name);
-        live.add(existing.get());
+      TopicDescription topic = existing.get(name);
+      if (topic == null) {
+        DeletedTopics.require(dure, name, id).forEach(it -> deleted.add(it.id()));
       } else {
-        DeletedTopics.require(dure, name, id).forEach(topic -> deleted.add(topic.id()));
+        if (mayBeDeleted.test(name)) {
+          requireUnambiguous(dure, name);
+        }
+        live.add(topic.topicId());
+      }
+      unresolved.report(--namesLeft);
+    }
+    report(cluster, names, erase(admin, dure, live, deleted));
+    return 0;
+  }
+
+  /**
+   * Erases one topic at a time. After an interruption, at most one is deleted but not erased, which
+   * a repetition with {@code --regex} would no longer match.
+   */
+  private static List<PurgeTopic.Response> erase(
+      Admin admin, DureAdmin dure, List<Uuid> live, List<TopicId> deleted)
+      throws ExecutionException, InterruptedException {
+    int total = live.size() + deleted.size();
+    var remaining = new RemainingWork("topic");
+    List<PurgeTopic.Response> results = new ArrayList<>();
+    try {
+      for (Uuid topic : live) {
+        admin.deleteTopics(TopicCollection.ofTopicIds(List.of(topic))).all().get();
+        var value = new UUID(topic.getMostSignificantBits(), topic.getLeastSignificantBits());
+        results.add(dure.call(new PurgeTopic(new TopicId(value))));
+        remaining.report(total - results.size());
+      }
+      for (TopicId topic : deleted) {
+        results.add(dure.call(new PurgeTopic(topic)));
+        remaining.report(total - results.size());
+      }
+      return results;
+    } finally {
+      if (!results.isEmpty() && results.size() < total) {
+        TerminalOutput.standardError()
+            .line("erased %d of %d topics".formatted(results.size(), total));
       }
     }
-    List<PurgeTopic.Response> results = new ArrayList<>();
-    for (Uuid topic : live) {
-      admin.deleteTopics(TopicCollection.ofTopicIds(List.of(topic))).all().get();
-      var value = new UUID(topic.getMostSignificantBits(), topic.getLeastSignificantBits());
-      results.add(dure.call(new PurgeTopic(new TopicId(value))));
-    }
-    for (TopicId topic : deleted) {
-      results.add(dure.call(new PurgeTopic(topic)));
-    }
-    report(cluster, names, results);
-    return 0;
   }
 
   private static void report(
@@ -101,17 +136,13 @@ final class TopicPurge {
             "erased " + String.join(", ", names) + backup + EarlierLocationsText.of(earlier));
   }
 
-  private static Optional<Uuid> idOf(Admin admin, String name)
+  /** Returns a test for the names of deleted topics. It accepts any if the list is incomplete. */
+  private static Predicate<String> mayBeDeleted(DureAdmin dure)
       throws ExecutionException, InterruptedException {
-    try {
-      var topics = admin.describeTopics(List.of(name)).allTopicNames().get();
-      return Optional.of(Objects.requireNonNull(topics.get(name)).topicId());
-    } catch (ExecutionException failure) {
-      if (failure.getCause() instanceof UnknownTopicOrPartitionException) {
-        return Optional.empty();
-      }
-      throw failure;
-    }
+    var topics = dure.call(new ListDeletedTopics(Optional.empty())).topics();
+    Set<String> names =
+        topics.stream().map(ListDeletedTopics.Topic::name).collect(Collectors.toSet());
+    return name -> topics.size() == ListDeletedTopics.MAX_TOPICS || names.contains(name);
   }
 
   /** A client may have recreated the topic that the user knows as deleted. */
