@@ -32,15 +32,6 @@ class CommandsPageTest {
       |---|---|
       """;
 
-  private static final String OUTPUT =
-      """
-
-      ## Output
-
-      `-o, --output FORMAT` selects `text`, which is the default, or [`json`](command-line.md#output-for-programs). Every command accepts it, except
-      %s.
-      """;
-
   private static final Set<String> USUAL_OUTPUT =
       Set.of(
           "Output format: text or json (default: text).", "Output format: text (default) or json.");
@@ -70,7 +61,15 @@ class CommandsPageTest {
     page.append(
         "\n## Connection options\n\nEvery command that connects to a cluster accepts these.\n");
     table(connection);
-    page.append(OUTPUT.formatted(withoutOutput(commands).collect(joining(", "))));
+    page.append(
+        """
+
+        ## Output
+
+        `-o, --output FORMAT` selects `text`, which is the default, or [`json`](command-line.md#output-for-programs). Every command accepts it, except
+        %s.
+        """
+            .formatted(withoutOutput(commands).collect(joining(", "))));
     commands.forEach(it -> section("##", it, List.of()));
 
     GeneratedPage.check("docs/reference/commands.md", page.toString());

@@ -1,5 +1,7 @@
 package io.dure.console.api;
 
+import static org.apache.kafka.common.config.ConfigResource.Type.CLIENT_METRICS;
+
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.LocalNode;
 import io.dure.console.node.NodeView;
@@ -12,7 +14,6 @@ import io.dure.text.JsonWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.apache.kafka.common.config.ConfigResource.Type;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 
 /**
@@ -63,7 +64,7 @@ public record ClientApi(NodeView nodeView) {
             .entrySet().stream()
                 .map(it -> new AlterableConfig().setName(it.getKey()).setValue(it.getValue()))
                 .toList();
-    client.alterConfigs(nodeView.self(), Type.CLIENT_METRICS, "all", settings);
+    client.alterConfigs(nodeView.self(), CLIENT_METRICS, "all", settings);
     return Response.of(Map.of("subscription", "all"));
   }
 }
