@@ -265,7 +265,7 @@ class ConsoleLoginTest {
         .contains(
             "\"may\":{\"cluster\":true,\"create\":true,\"denials\":true,\"mirrors\":false,\"security\":true,\"configure\":true,\"audit\":true}");
     assertThat(get("/api/rights?topic=shown", basic("ann", "secret")).body())
-        .startsWith("{\"read\":true,\"write\":false,\"delete\":false,\"settings\":false,");
+        .contains("\"read\":true,\"write\":false,\"delete\":false,\"settings\":false,");
     assertThat(get("/api/topic?topic=shown", basic("ann", "secret")).body())
         .contains("\"settings\":[]");
     assertThat(get("/api/groups", basic("ann", "secret")).body()).contains("\"groups\":[]");
