@@ -17,6 +17,19 @@ import picocli.CommandLine.Option;
 /**
  * Measures brokers that hold much data, with cold caches and a small heap.
  *
+ * <p>The broker is restarted, and its files are evicted from the page cache, before each part.
+ *
+ * <ul>
+ *   <li>{@code commands} and {@code console} run the read-only commands and pages in turn.
+ *   <li>In {@code readers}, 100 connections fetch 1 MiB at random offsets. {@code lookups} looks up
+ *       a random time in each partition.
+ *   <li>{@code restart} lasts until each partition has acknowledged a record.
+ *   <li>In {@code expiry}, a lower retention deletes half of the segments beside a producer.
+ *   <li>In {@code failover}, one of three brokers is killed, gets an unreplicated batch in each
+ *       log, and returns.
+ *   <li>In {@code compaction}, Dure and Kafka compact two large segments.
+ * </ul>
+ *
  * <p>{@code LoopAgent} attaches to the started broker, and instruments {@code EventLoop}, {@code
  * OpenFile} and {@code FileDisk}. The run prints the most frequent stacks of long turns, index
  * reads and frees. {@code --flame-graphs DIR} profiles all parts except {@code restart} and {@code
