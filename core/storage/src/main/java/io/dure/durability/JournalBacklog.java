@@ -17,6 +17,12 @@ final class JournalBacklog {
    */
   private static final int MAX_FILES_BEHIND = 3;
 
+  /**
+   * A log whose very first append has this size is busy at once. Its producer fills its batches, so
+   * more appends follow, and a wrong guess costs only one mark in the life of the log.
+   */
+  private static final int BUSY_START_BYTES = 8 << 10;
+
   private final JournalLimits limits;
 
   /** The newest appends, which are neither flushed nor passed to the journal. */
@@ -40,7 +46,8 @@ final class JournalBacklog {
   }
 
   void onAppended(BatchSpan records) {
-    appends++;
+    boolean startsBusy = records.from() == 0 && records.sizeBytes() >= BUSY_START_BYTES;
+    appends += startsBusy ? limits.minAppends() : 1;
     pending.add(records);
     pendingBytes += records.sizeBytes();
     if (pendingBytes > limits.maxEntryBytes()) {

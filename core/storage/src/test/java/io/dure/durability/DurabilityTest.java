@@ -30,10 +30,10 @@ import org.junit.jupiter.api.Test;
  * order that it needs.
  */
 class DurabilityTest {
-  private static final JournalLimits LIMITS = new JournalLimits(1, 1_000);
   private static final long MARK = 7;
   private static final int SKIP_BYTES = 700;
 
+  private JournalLimits limits = new JournalLimits(1, 1_000);
   private Durability core;
   private Conditions conditions = new Conditions(true, true, 1, SKIP_BYTES);
   private long end;
@@ -43,7 +43,7 @@ class DurabilityTest {
     end = logEnd;
     var evidence =
         new Evidence(new ReplicaState(1, 1), storedEnd, false, Optional.empty(), unflushed, logEnd);
-    core = new Durability(policy, LIMITS, evidence, logEnd);
+    core = new Durability(policy, limits, evidence, logEnd);
   }
 
   /**
@@ -124,6 +124,23 @@ class DurabilityTest {
   // ---- flushes ----
 
   @Test
+  void onlyALargeFirstAppendOfANewLogIsMarkedAtOnce() {
+    limits = new JournalLimits(4, 1 << 20);
+    var mark = new WriteMark(Policy.JOURNAL);
+
+    assertThat(appendAfterOpening(0, 16_000)).contains(mark);
+    assertThat(appendAfterOpening(0, 1_000)).doesNotContain(mark);
+    assertThat(appendAfterOpening(10, 16_000)).doesNotContain(mark);
+  }
+
+  private List<DurabilityEffect> appendAfterOpening(long logEnd, int bytes) {
+    open(Policy.JOURNAL, Unflushed.NONE, logEnd, logEnd);
+    step(new DurabilityEvent.Changed());
+    flushed();
+    return append(bytes);
+  }
+
+  @Test
   void appendsDuringFlushShareNextFlush() {
     open(Policy.FLUSH, Unflushed.NONE, 10, 10);
 
@@ -169,7 +186,7 @@ class DurabilityTest {
   void journalIsNotUsedAfterGap() {
     openEarly(Policy.JOURNAL);
 
-    assertThat(append(LIMITS.maxEntryBytes())).containsExactly(new Flush());
+    assertThat(append(limits.maxEntryBytes())).containsExactly(new Flush());
     assertThat(append()).isEmpty();
   }
 
