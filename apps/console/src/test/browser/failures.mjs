@@ -111,7 +111,7 @@ async function logins(browser) {
   await until('a user sees a permitted topic', 5_000, () => page.getByRole('link', {name: 'orders'}).isVisible());
   check('other topics are hidden', await page.getByText('secrets').count() === 0);
   check('topic creation is not offered', !await page.getByRole('button', {name: 'Create a topic'}).isVisible());
-  check('cluster-wide views are not offered', (await page.locator('#nav a').allTextContents()).length === 3);
+  check('cluster-wide views are not offered', String(await page.locator('#nav a').allTextContents()) === 'Topics,Groups,Map,Clients');
   await page.getByRole('link', {name: 'orders'}).click();
   await until('the user can read the topic', 5_000, () => page.getByText('No records have been written to this topic yet.').isVisible());
   check('writing and deleting are not offered', !await page.getByRole('button', {name: 'Write a record'}).isVisible() && !await page.locator('.menu').isVisible());
