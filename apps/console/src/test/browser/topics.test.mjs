@@ -129,6 +129,10 @@ export default async function ({page, broker, check, until, capture}) {
   await page.goto(broker.url + '/#/topics/topics-b/settings');
   await page.locator('#language').selectOption('ko');
   await shows('settings are described in Korean', '레코드를 삭제하기 전까지');
+  const {settings} = await (await page.request.get(broker.url + '/api/topic/settings?topic=topics-b')).json();
+  const korean = await page.evaluate('import("./views/topic-settings-ko.js").then((texts) => texts.KOREAN_DESCRIPTIONS)');
+  const outdated = settings.filter(({name, hasEffect}) => !korean[name] || /효과가 없습니다|지원하지 않/.test(korean[name]) === hasEffect);
+  check('each setting has a Korean description that agrees on its effect ' + outdated.map(({name}) => name), outdated.length === 0);
   await capture('settings-ko');
   await page.setViewportSize({width: 360, height: 740});
   check('the navigation is not cut on a phone', await page.locator('#nav, .tabs').evaluateAll((bars) => bars.every((bar) => bar.scrollWidth <= bar.clientWidth)));

@@ -195,7 +195,7 @@ addWords({
     sec_teampartitions: '파티션',
     sec_teamstored: '저장 용량',
     sec_teamrules: '규칙',
-    sec_teamshint: '저장 용량에는 모든 레플리카와 복원할 수 있는 삭제된 토픽이 포함됩니다.',
+    sec_teamshint: '저장 용량에는 모든 복제본과 복원할 수 있는 삭제된 토픽이 포함됩니다.',
     sec_noteams: '팀이 없습니다. 다음 명령으로 만드세요: ./dure team create NAME',
     sec_entity: '적용 대상',
     sec_limits: '브로커당 한도',

@@ -39,7 +39,7 @@ addWords({
     ts_inherited: '기타 설정',
     ts_noeffect: '효과가 없는 설정({n}개)',
     ts_nolimit: '제한 없음',
-    ts_bytes: '{n}바이트',
+    ts_bytes: '{n} 바이트',
     ts_duration: '30s, 12h, 7d와 같은 기간입니다. 단위가 없으면 밀리초입니다.',
     ts_size: '500KiB, 10MiB, 1GiB와 같은 크기입니다. 단위가 없으면 바이트입니다.',
     ts_ineffective: '이 설정은 변경해도 효과가 없습니다.',
