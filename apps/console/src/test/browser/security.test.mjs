@@ -144,6 +144,10 @@ export default async function ({page, broker: shared, startBroker, check, until,
   await logIn('ann', NEW_PASSWORD);
   await shows('a restricted user sees no security data', page.getByText('You do not have permission to see users, ACLs or quotas.'));
   check('the view is not offered', await page.locator('#to-security').count() === 0);
+  check('another topic is created', (await send('admin', 'secret', 'topics', {topic: 'hidden', partitions: 1})).ok);
+  await page.goto(broker.url + '/#/topics/hidden');
+  await shows('a hidden topic is not declared deleted', page.getByText('Topic hidden does not exist, or you do not have permission to see it.'));
+  await page.goBack();
   await send('admin', 'secret', 'security/acls/add', {principal: 'User:ann', operation: 'DESCRIBE', type: 'CLUSTER'});
   await shows('DESCRIBE on the cluster shows the users', rows.getByText('ann'));
   check('changes and quotas are not offered', await page.locator('main button').count() === 0 && await page.locator('.tabs a').count() === 3);

@@ -175,7 +175,7 @@ export const EN = {
   alldeleted: 'All records in this topic have been deleted, either by retention or on request.',
   nomessages: 'No records at this position.',
   notfound: 'No matching records.',
-  notopic: 'Topic {topic} does not exist. It may have been deleted.',
+  notopic: 'Topic {topic} does not exist, or you do not have permission to see it.',
   firstpartitions: 'Showing the first {n} of {all} partitions. Select a partition to see any of the others.',
   p_leaderless_1: 'Partition {partitions} has no leader, so its records are not shown.',
   p_leaderless: 'Partitions {partitions} have no leader, so their records are not shown.',

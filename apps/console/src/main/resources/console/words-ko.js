@@ -170,7 +170,7 @@ export const KO = {
   alldeleted: '이 토픽의 레코드는 보존 정책 또는 삭제 요청에 따라 모두 삭제되었습니다.',
   nomessages: '이 위치에는 레코드가 없습니다.',
   notfound: '일치하는 레코드가 없습니다.',
-  notopic: '{topic} 토픽이 존재하지 않습니다. 삭제되었을 수 있습니다.',
+  notopic: '{topic} 토픽이 존재하지 않거나, 조회할 권한이 없습니다.',
   firstpartitions: '파티션 {all}개 중 처음 {n}개를 표시합니다. 나머지는 파티션을 선택해서 볼 수 있습니다.',
   p_leaderless: '파티션 {partitions}에 리더가 없어 해당 레코드는 표시되지 않습니다.',
   p_silent: '파티션 {partitions}의 리더가 응답하지 않아 해당 레코드는 표시되지 않습니다.',
