@@ -36,6 +36,14 @@ export default async function ({page, broker: shared, startBroker, check, until,
   await page.goto(broker.url + '/#/security');
   await logIn('admin', 'secret');
   await shows('there are no users at first', page.getByText('No users yet.'));
+  await page.locator('#summary.good').waitFor();
+  const wide = page.viewportSize();
+  await page.setViewportSize({width: 390, height: 844});
+  check('the header has one line on a phone, also with a long user name', await page.locator('#top').evaluate((top) => {
+    top.querySelector('#user').append('-of-the-payments-team');
+    return top.querySelector('#theme').offsetTop < top.querySelector('#summary').offsetTop + top.querySelector('#summary').offsetHeight;
+  }));
+  await page.setViewportSize(wide);
   check('a topic is created', (await send('admin', 'secret', 'topics', {topic: 'orders', partitions: 1})).ok);
 
   // Users

@@ -143,7 +143,7 @@ function frame() {
       ? h('span', {class: 'soft', id: 'node'}, t('node', {node: p.node}) + (p.write ? '' : ' · ' + t('readonly')))
       : null,
     p?.clusterId ? h('span', {class: 'soft mono', id: 'cluster', title: t('clusterid')}, p.clusterId) : null,
-    p?.user ? h('span', {id: 'user'}, p.user) : null,
+    p?.user ? h('span', {id: 'user', title: p.user}, p.user) : null,
     p?.session ? h('button', {id: 'logout', class: 'plain', onclick: logOut}, t('logout')) : null,
     h(
       'select',
