@@ -83,7 +83,8 @@ public final class TopicKeys {
       KEYS.topic("deletion.protection", BOOLEAN, "false")
           .withoutSynonym()
           .text(
-              "Rejects requests to delete the topic. It does not prevent truncation, retention or compaction.");
+              "Rejects requests to delete the topic. It does not prevent truncation, retention or"
+                  + " compaction. Internal topics are protected unless it is set to false on them.");
   public static final Setting<String> DURABILITY =
       KEYS.topic("durability", oneOf(FLUSHED, REPLICATED), FLUSHED)
           .synonym("durability")

@@ -3,6 +3,7 @@ package io.dure.metadata;
 import static io.dure.text.ProgramName.DURE;
 
 import io.dure.base.TopicId;
+import io.dure.config.TopicKeys;
 import io.dure.metadata.TopicOwner.Action;
 import io.dure.wire.WireError;
 import java.util.Map;
@@ -57,7 +58,8 @@ public enum TopicOwner {
         : image.topic(id).map(it -> of(it.name(), it.configs())).orElse(NONE);
   }
 
-  private static TopicOwner of(String name, Map<String, String> overrides) {
+  /** Returns the owner of a topic that is neither mirrored nor being restored. */
+  public static TopicOwner of(String name, Map<String, String> overrides) {
     return RegistryTopic.isEnabled(name, overrides) ? REGISTRY : ofName(name);
   }
 
@@ -72,6 +74,11 @@ public enum TopicOwner {
 
   public static boolean isInternal(String name) {
     return ofName(name) != NONE;
+  }
+
+  /** An internal topic is protected by default, because its deletion cannot be undone. */
+  public static boolean isProtected(String name, Map<String, String> overrides) {
+    return TopicKeys.DELETION_PROTECTION.in(overrides).orElse(isInternal(name));
   }
 
   public boolean forbids(Action action) {

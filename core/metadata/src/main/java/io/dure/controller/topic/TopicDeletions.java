@@ -8,6 +8,7 @@ import io.dure.controller.state.CommandJob;
 import io.dure.controller.state.ControllerContext;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.TopicImage;
+import io.dure.metadata.TopicOwner;
 import io.dure.metadata.TopicOwner.Action;
 import io.dure.metadata.TopicSettings;
 import io.dure.wire.WireError;
@@ -99,8 +100,7 @@ public final class TopicDeletions {
     return context
         .image()
         .topic(id)
-        .filter(
-            topic -> context.effectiveSettings(topic.configs()).get(TopicKeys.DELETION_PROTECTION))
+        .filter(topic -> TopicOwner.isProtected(topic.name(), topic.configs()))
         .map(topic ->
             CommandResult.Result.rejected(
                 WireError.POLICY_VIOLATION,

@@ -167,11 +167,14 @@ class DeletedTopicsTest {
   }
 
   @Test
-  void internalTopicAndTopicWithoutWindowAreErasedImmediately() {
+  void unprotectedInternalTopicAndTopicWithoutWindowAreErasedImmediately() {
     cluster.create("__consumer_offsets", 1, 3);
     cluster.create("t", 1, 3);
     set("t", "restore.window.ms", "0");
 
+    assertThat(tryDelete(new Command.TopicRef.ByName("__consumer_offsets")).error())
+        .isEqualTo(WireError.POLICY_VIOLATION);
+    set("__consumer_offsets", "deletion.protection", "false");
     delete("__consumer_offsets");
     delete("t");
 
