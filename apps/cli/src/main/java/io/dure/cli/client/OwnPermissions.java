@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** Asks the brokers what the command's user may do, before a change that needs several requests. */
@@ -31,6 +32,17 @@ public final class OwnPermissions {
       return Optional.empty();
     }
     return Optional.of(missing);
+  }
+
+  /** Fails if the user is known to lack one of these permissions. */
+  public static void require(ClusterOptions cluster, Collection<Item> wanted)
+      throws ExecutionException, InterruptedException {
+    List<String> lacking =
+        missing(cluster, wanted).orElse(Set.of()).stream().map(OwnPermissions::describe).toList();
+    if (!lacking.isEmpty()) {
+      throw new AuthorizationException(
+          "no changes were made, because the command requires " + String.join(", ", lacking));
+    }
   }
 
   /** Returns whether the user is known to have all of these permissions. */

@@ -38,6 +38,10 @@ import org.apache.kafka.common.errors.GroupNotEmptyException;
 public final class ShareGroups {
   public static final String OFFSET_RESET = "share.auto.offset.reset";
 
+  /** The consequence of removing a queue's dead-letter topic from its settings. */
+  public static final String NO_DEAD_LETTERS =
+      "records that are rejected will no longer be kept as dead letters";
+
   private ShareGroups() {}
 
   /** Returns the sorted names of the share groups that the user may describe. */
@@ -157,23 +161,6 @@ public final class ShareGroups {
     return lag.equals(Optional.of(0L))
         ? Optional.empty()
         : Optional.of("forgets %s in %s".formatted(records, topic));
-  }
-
-  /** Describes the records that these queues would forget. */
-  public static List<String> lossesOfDeletion(Admin admin, List<String> queues)
-      throws InterruptedException {
-    var losses = new ArrayList<String>();
-    for (String queue : queues) {
-      Map<String, Optional<Long>> lags;
-      try {
-        lags = lags(offsets(admin, queue));
-      } catch (ExecutionException _) {
-        lags = Map.of("its topics", Optional.empty());
-      }
-      lags.forEach((topic, lag) ->
-          forgotten(topic, lag).ifPresent(it -> losses.add("deleting queue " + queue + " " + it)));
-    }
-    return losses;
   }
 
   /** Returns the permissions that {@link #start} requires. */

@@ -41,6 +41,11 @@ public final class TopicNames {
             .filter(it -> withInternal || !it.isInternal() || patterns.contains(it.name()))
             .map(TopicListing::name)
             .toList();
+    return among(topics, patterns);
+  }
+
+  /** Returns those of the topics that match. Fails if a pattern matches none. */
+  public static List<String> among(List<String> topics, List<String> patterns) {
     return switch (TopicSelection.among("this cluster", topics, patterns)) {
       case TopicSelection.Rejected(String message) -> throw new CommandException(message);
       case TopicSelection.Selected(List<String> names) -> names;

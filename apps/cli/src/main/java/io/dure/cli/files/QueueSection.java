@@ -244,7 +244,7 @@ final class QueueSection {
           .forEach(it -> plan.require(change, it));
     }
     if (actual.exists() && before.containsKey(DEAD_LETTERS) && !after.containsKey(DEAD_LETTERS)) {
-      change.loses("records that are rejected will no longer be kept as dead letters");
+      change.loses(ShareGroups.NO_DEAD_LETTERS);
     }
   }
 

@@ -7,6 +7,7 @@ import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.Consequences;
 import io.dure.cli.client.DeletionResult;
 import io.dure.cli.client.DescribedGroup;
+import io.dure.cli.client.GroupDeletion;
 import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.ShareGroups;
@@ -248,7 +249,8 @@ public final class GroupCommand {
             ShareGroups.availableNames(admin, OptionalDetails.timeoutMs(cluster)).stream()
                 .filter(names::contains)
                 .toList();
-        if (!consequences.confirm(cluster, ShareGroups.lossesOfDeletion(admin, queues))) {
+        List<String> groups = names.stream().filter(it -> !queues.contains(it)).toList();
+        if (!new GroupDeletion(cluster, admin, queues, groups).confirm(consequences)) {
           return 0;
         }
         new DeletionResult(

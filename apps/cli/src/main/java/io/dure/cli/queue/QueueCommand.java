@@ -5,6 +5,7 @@ import static io.dure.text.ProgramName.DURE;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.Consequences;
 import io.dure.cli.client.DeletionResult;
+import io.dure.cli.client.GroupDeletion;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.ShareGroups;
 import io.dure.cli.terminal.TerminalOutput;
@@ -129,7 +130,7 @@ public final class QueueCommand {
         for (String name : names) {
           ShareGroups.requireNoConsumerGroup(admin, name);
         }
-        if (!consequences.confirm(cluster, ShareGroups.lossesOfDeletion(admin, names))) {
+        if (!new GroupDeletion(cluster, admin, names, List.of()).confirm(consequences)) {
           return 0;
         }
         new DeletionResult(

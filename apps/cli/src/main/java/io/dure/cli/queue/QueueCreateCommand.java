@@ -6,6 +6,7 @@ import static io.dure.text.ProgramName.DURE;
 import io.dure.admin.Position;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.Consequences;
 import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.OwnPermissions;
 import io.dure.cli.client.Positions;
@@ -21,6 +22,7 @@ import io.dure.security.Author;
 import io.dure.text.Json;
 import io.dure.text.ShellWord;
 import io.dure.text.Units;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +31,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
@@ -37,7 +38,6 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -56,6 +56,7 @@ final class QueueCreateCommand implements Callable<Integer>, RequiredAccess.Know
 
   @Mixin ClusterOptions cluster = new ClusterOptions();
   @Mixin QueueSettingOptions options = new QueueSettingOptions();
+  @Mixin Consequences consequences = new Consequences();
 
   @Parameters(paramLabel = "GROUP", description = QueueCommand.GROUP)
   String group = "";
@@ -106,7 +107,10 @@ final class QueueCreateCommand implements Callable<Integer>, RequiredAccess.Know
             "--start applies only to topics that are new to the queue; %s queue reset moves it in the others"
                 .formatted(DURE));
       }
-      Map<String, String> settings = configure(admin, started, added);
+      Map<String, String> settings = new TreeMap<>(ShareGroups.overrides(admin, group));
+      if (!configure(admin, settings, started, added)) {
+        return 0;
+      }
       if (!fresh.isEmpty()) {
         Position start =
             QueueSettingOptions.position(
@@ -121,14 +125,16 @@ final class QueueCreateCommand implements Callable<Integer>, RequiredAccess.Know
   }
 
   /**
-   * Stores the settings, and returns all of the group's own settings.
+   * Stores the settings. Returns false for a dry run.
    *
+   * @param settings the group's own settings, to which the changes are applied
    * @param started the topics that the queue already reads
    * @param added the topics that are new to it
    */
-  private Map<String, String> configure(Admin admin, Set<String> started, List<String> added)
-      throws ExecutionException, InterruptedException {
-    Map<String, String> settings = new TreeMap<>(ShareGroups.overrides(admin, group));
+  private boolean configure(
+      Admin admin, Map<String, String> settings, Set<String> started, List<String> added)
+      throws ExecutionException, InterruptedException, IOException {
+    boolean hadDeadLetters = !ShareGroupKeys.DEAD_LETTER_TOPIC.get(settings).isEmpty();
     Map<String, String> changes = options.changes(group, settings, prefix(admin));
     settings.putAll(changes);
     deadLetterTopic =
@@ -160,12 +166,17 @@ final class QueueCreateCommand implements Callable<Integer>, RequiredAccess.Know
       required.addAll(ShareGroups.toWriteDeadLetters(settings, started));
       settings.remove(ShareGroupKeys.DEAD_LETTER_AUTHOR.key());
     }
-    require(required);
+    OwnPermissions.require(cluster, required);
+    // An invalid setting must not leave a topic behind.
+    Map<String, String> others = new TreeMap<>(changes);
+    others.remove(QueueSettingOptions.DEAD_LETTER_TOPIC);
+    alter(admin, resource, others, true);
+    boolean endsDeadLetters = hadDeadLetters && deadLetterTopic.isEmpty();
+    if (!consequences.confirm(
+        cluster, endsDeadLetters ? List.of(ShareGroups.NO_DEAD_LETTERS) : List.of())) {
+      return false;
+    }
     if (deadLetterTopic.isPresent()) {
-      // An invalid setting must not leave a topic behind.
-      Map<String, String> others = new TreeMap<>(changes);
-      others.remove(QueueSettingOptions.DEAD_LETTER_TOPIC);
-      alter(admin, resource, others, true);
       if (setsAuthor && author.isPresent() && !author.equals(cluster.settings().loginName())) {
         warn(
             "dead letters will be written with the permissions of this command's user instead of those of "
@@ -174,17 +185,7 @@ final class QueueCreateCommand implements Callable<Integer>, RequiredAccess.Know
       enable(admin, deadLetterTopic.get());
     }
     alter(admin, resource, changes, false);
-    return settings;
-  }
-
-  /** Fails before the first change if a later one would be denied. */
-  private void require(List<Item> permissions) throws ExecutionException, InterruptedException {
-    Set<Item> missing = OwnPermissions.missing(cluster, permissions).orElse(Set.of());
-    if (!missing.isEmpty()) {
-      throw new AuthorizationException(
-          "no changes were made, because the queue requires "
-              + missing.stream().map(OwnPermissions::describe).collect(Collectors.joining(", ")));
-    }
+    return true;
   }
 
   private static void warn(String text) {

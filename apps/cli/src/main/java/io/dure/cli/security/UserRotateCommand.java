@@ -1,7 +1,6 @@
 package io.dure.cli.security;
 
 import static io.dure.text.Json.object;
-import static io.dure.text.ProgramName.DURE;
 
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.DureAdmin;
@@ -127,6 +126,6 @@ final class UserRotateCommand implements Callable<Integer> {
   }
 
   private String command() {
-    return DURE + " user rotate " + ShellWord.quote(name);
+    return cluster.command("user rotate " + ShellWord.quote(name));
   }
 }

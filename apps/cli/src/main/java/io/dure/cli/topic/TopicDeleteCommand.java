@@ -6,7 +6,6 @@ import static io.dure.text.ProgramName.DURE;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.Consequences;
 import io.dure.cli.client.DeletionResult;
-import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.TopicNames;
 import io.dure.cli.client.Topics;
@@ -14,9 +13,11 @@ import io.dure.cli.terminal.CommandWords;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.config.TopicKeys;
+import io.dure.metadata.TopicOwner;
 import io.dure.rpc.AdminRequest.ListDeletedTopics;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -26,13 +27,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -63,28 +63,31 @@ final class TopicDeleteCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     boolean erases = purge.isRequested();
     try (Admin admin = cluster.connection().majorityAdmin()) {
-      List<String> names = topics.resolve(admin, arguments);
+      List<String> names =
+          erases && topics.isRegex
+              ? TopicPurge.matching(cluster, admin, arguments)
+              : topics.resolve(admin, arguments);
       String count = Plural.count(names.size(), "topic");
       if (topics.isRegex) {
         TerminalOutput.standardError().line("matched " + count + ": " + String.join(", ", names));
       }
-      List<String> lost = erases ? names : unrestorable(admin, names);
-      List<String> warnings =
-          lost.isEmpty()
-              ? List.of()
-              : List.of(
-                  "this erases %s permanently%s"
-                      .formatted(
-                          Plural.shortList("topic", lost),
-                          erases ? "" : ", because restore.window.ms is 0"));
+      Optional<TopicPurge.Selection> purged =
+          erases ? Optional.of(purge.select(cluster, admin, names)) : Optional.empty();
+      List<String> live = purged.map(it -> List.copyOf(it.live().keySet())).orElse(names);
+      var forecast = new RemovalForecast(cluster, admin, live);
+      if (consequences.isDryRun()) {
+        Topics.describe(admin, live);
+        forecast.requireAllowed(TopicOwner.Action.DELETE);
+      }
+      List<String> warnings = warnings(forecast, names, erases);
       String question = erases ? "Erase " + count + " permanently?" : "Delete " + count + "?";
       if (!(topics.isRegex
           ? consequences.require(cluster, warnings, question)
           : consequences.confirm(cluster, warnings))) {
         return 0;
       }
-      if (erases) {
-        return purge.run(cluster, admin, names);
+      if (purged.isPresent()) {
+        return TopicPurge.run(cluster, admin, names, purged.get());
       }
       Collection<TopicListing> existing = admin.listTopics().listings().get();
       var result =
@@ -114,20 +117,29 @@ final class TopicDeleteCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns the topics that are known to have no restore window. */
-  private List<String> unrestorable(Admin admin, List<String> names) throws InterruptedException {
-    var configs =
-        admin.describeConfigs(
-            names.stream().map(it -> new ConfigResource(ConfigResource.Type.TOPIC, it)).toList(),
-            new DescribeConfigsOptions().timeoutMs(OptionalDetails.timeoutMs(cluster)));
-    var found = new TreeSet<String>();
-    for (var each : configs.values().entrySet()) {
-      OptionalDetails.await(each.getValue())
-          .map(it -> it.get(TopicKeys.RESTORE_WINDOW_MS.key()))
-          .filter(it -> "0".equals(it.value()))
-          .ifPresent(_ -> found.add(each.getKey().name()));
+  private static List<String> warnings(
+      RemovalForecast forecast, List<String> names, boolean erases) {
+    var warnings = new ArrayList<String>();
+    BiConsumer<List<String>, String> add =
+        (topics, text) -> {
+          if (!topics.isEmpty()) {
+            warnings.add(text.formatted(Plural.shortList("topic", topics)));
+          }
+        };
+    if (erases) {
+      add.accept(names, "this erases %s permanently");
+    } else {
+      add.accept(
+          forecast.with(TopicKeys.RESTORE_WINDOW_MS.key(), "0"),
+          "this erases %s permanently, because restore.window.ms is 0");
     }
-    return List.copyOf(found);
+    add.accept(
+        names.stream().filter(TopicOwner::isInternal).toList(),
+        "deleting the internal %s permanently erases the state of all its groups or transactions");
+    add.accept(
+        forecast.with(TopicKeys.DEAD_LETTER_QUEUE.key(), "true"),
+        "a queue that writes its dead letters to %s will keep its failing records pending");
+    return warnings;
   }
 
   /**

@@ -6,6 +6,7 @@ import static io.dure.text.ProgramName.DURE;
 import io.dure.base.TopicId;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.DureAdmin;
+import io.dure.cli.client.TopicNames;
 import io.dure.cli.client.Topics;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.EarlierLocationsText;
@@ -15,10 +16,13 @@ import io.dure.rpc.AdminRequest.ListDeletedTopics;
 import io.dure.rpc.AdminRequest.PurgeTopic;
 import io.dure.text.Units;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
@@ -54,12 +58,24 @@ final class TopicPurge {
     return purge;
   }
 
-  int run(ClusterOptions cluster, Admin admin, List<String> names)
+  /** The topics to erase: those that exist, by name, and those that are deleted. */
+  record Selection(Map<String, Uuid> live, List<TopicId> deleted) {}
+
+  /** Returns the names of the existing and the deleted topics that match the patterns. */
+  static List<String> matching(ClusterOptions cluster, Admin admin, List<String> patterns)
+      throws ExecutionException, InterruptedException {
+    var deleted = cluster.connection().dureAdmin().call(new ListDeletedTopics(Optional.empty()));
+    var names = new TreeSet<>(admin.listTopics().names().get());
+    deleted.topics().forEach(it -> names.add(it.name()));
+    return TopicNames.among(List.copyOf(names), patterns);
+  }
+
+  Selection select(ClusterOptions cluster, Admin admin, List<String> names)
       throws ExecutionException, InterruptedException {
     DureAdmin dure = cluster.connection().dureAdmin();
     Map<String, TopicDescription> existing =
         id.isPresent() ? Map.of() : Topics.existing(admin, names);
-    List<Uuid> live = new ArrayList<>();
+    Map<String, Uuid> live = new LinkedHashMap<>();
     List<TopicId> deleted = new ArrayList<>();
     Predicate<String> mayBeDeleted = mayBeDeleted(dure);
     var unresolved = new RemainingWork("name");
@@ -72,20 +88,23 @@ final class TopicPurge {
         if (mayBeDeleted.test(name)) {
           requireUnambiguous(dure, name);
         }
-        live.add(topic.topicId());
+        live.put(name, topic.topicId());
       }
       unresolved.report(--namesLeft);
     }
-    report(cluster, names, erase(admin, dure, live, deleted));
+    return new Selection(live, deleted);
+  }
+
+  static int run(ClusterOptions cluster, Admin admin, List<String> names, Selection selection)
+      throws ExecutionException, InterruptedException {
+    DureAdmin dure = cluster.connection().dureAdmin();
+    report(cluster, names, erase(admin, dure, selection.live().values(), selection.deleted()));
     return 0;
   }
 
-  /**
-   * Erases one topic at a time. After an interruption, at most one is deleted but not erased, which
-   * a repetition with {@code --regex} would no longer match.
-   */
+  /** Erases one topic at a time, so that an interruption leaves at most one merely deleted. */
   private static List<PurgeTopic.Response> erase(
-      Admin admin, DureAdmin dure, List<Uuid> live, List<TopicId> deleted)
+      Admin admin, DureAdmin dure, Collection<Uuid> live, List<TopicId> deleted)
       throws ExecutionException, InterruptedException {
     int total = live.size() + deleted.size();
     var remaining = new RemainingWork("topic");

@@ -19,6 +19,7 @@ import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.metadata.TopicOwner;
 import io.dure.rpc.MirrorAdminRequest.DescribeMirrors;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
@@ -39,6 +40,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -96,6 +98,10 @@ final class TruncateCommand implements Callable<Integer>, RequiredAccess.Known {
           Positions.requireInRange(each);
         }
       }
+      if (dryRun) {
+        new RemovalForecast(cluster, admin, List.of(name))
+            .requireAllowed(TopicOwner.Action.DELETE_RECORDS);
+      }
       if (dryRun || !yes) {
         show(plan, false);
         if (dryRun) {
@@ -151,6 +157,9 @@ final class TruncateCommand implements Callable<Integer>, RequiredAccess.Known {
   }
 
   private String reason(ExecutionException failure) {
+    if (failure.getCause() instanceof InvalidTopicException) {
+      return "the topic is internal or belongs to the schema registry";
+    }
     if (!(failure.getCause() instanceof PolicyViolationException)) {
       return FailureText.of(failure, this::requiredAccess);
     }

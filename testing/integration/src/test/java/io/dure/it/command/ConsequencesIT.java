@@ -2,6 +2,7 @@ package io.dure.it.command;
 
 import static io.dure.it.fixture.SecureFork.assertSuccess;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.dure.it.fixture.CommandRunner;
 import io.dure.it.fixture.DureProcess.Result;
@@ -158,6 +159,69 @@ class ConsequencesIT {
     assertThat(dryRun("topic delete --regex pri.*"))
         .contains("matched 1 topic")
         .doesNotContain("erases");
+  }
+
+  @Test
+  void dryRunOfADeletionFailsWhereTheDeletionDoes() throws Exception {
+    admin("topic create kept -c deletion.protection=true -c cleanup.policy=compact");
+    admin("topic create plain");
+    admin("produce kept -k a -m b");
+    admin("group reset held --topic kept --to 1 --create");
+    admin("user create viewer --read plain --group held");
+    admin("topic create twice");
+    admin("topic delete twice");
+    admin("topic create twice");
+
+    for (String line :
+        List.of(
+            "topic delete absent",
+            "topic delete absent --purge",
+            "topic delete twice --purge",
+            "topic delete kept",
+            "topic delete __consumer_offsets",
+            "topic truncate kept",
+            "topic truncate __consumer_offsets",
+            "group delete absent",
+            "queue delete absent")) {
+      unchanged(script, "admin", line + " --dry-run", 1);
+      assertThat(run(script, "admin", line + " --yes").status()).as(line).isOne();
+    }
+    for (String line : List.of("topic delete plain", "topic truncate plain", "group delete held")) {
+      assertThat(unchanged(script, "viewer", line + " --dry-run", 1)).contains("DELETE on ");
+    }
+    assertThat(declined("group delete held")).contains("forgets its offsets in topic kept");
+
+    admin("config set topic __consumer_offsets deletion.protection=false");
+    assertThat(dryRun("topic delete __consumer_offsets")).contains("permanently erases");
+  }
+
+  @Test
+  void purgeByPatternIncludesDeletedTopics() throws Exception {
+    admin("topic create old-1");
+    admin("topic create old-2");
+    admin("topic delete old-1");
+
+    assertThat(admin("topic delete --regex old-. --purge --yes")).contains("erased old-1, old-2");
+    assertThat(admin("topic deleted")).doesNotContain("old-");
+  }
+
+  @Test
+  void lossOfDeadLettersIsNamed() throws Exception {
+    admin("topic create tasks");
+    admin("queue create doomed --topic tasks --delivery-limit 2 --retry-delay 10ms");
+    admin("produce tasks -m a");
+    run(script, "admin", "consume tasks --queue doomed --to-end --exec false");
+
+    String warning = "no longer be kept as dead letters";
+    assertThat(declined("queue create doomed --no-dead-letters")).contains(warning);
+    assertThat(dryRun("queue create doomed --lock 1m")).doesNotContain(warning);
+    assertThat(dryRun("config unset group doomed errors.deadletterqueue.topic.name"))
+        .contains(warning);
+    assertThat(dryRun("topic delete dlq.doomed")).contains("keep its failing records pending");
+    await()
+        .until(
+            () -> run(script, "admin", "queue delete doomed --dry-run").errors(),
+            it -> it.contains("impossible to redrive 1 dead record"));
   }
 
   @Test
