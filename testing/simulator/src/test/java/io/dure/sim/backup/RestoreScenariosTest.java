@@ -153,7 +153,7 @@ class RestoreScenariosTest {
     var next = new ScramCredential("c2FsdA==", "bmV4dA==", "bmV4dA==", 8_192);
     var credentials = Map.of(ScramMechanism.SHA_256, next, ScramMechanism.SHA_512, next);
     source.admin.execute(
-        new Command.ChangePassword(new PasswordChange.Rotate("user200", credentials, 3_600_000)));
+        new Command.ChangePassword(new PasswordChange.Rotate("user399", credentials, 3_600_000)));
     StoredPoint point = source.point();
     ScriptedCluster target = newCluster();
     target.restartWith(BackupKeys.SECRET, "a passphrase", target.cluster.voters());
@@ -165,8 +165,8 @@ class RestoreScenariosTest {
         .allSatisfy(user ->
             assertThat(target.image().credentials().of(user))
                 .isEqualTo(source.image().credentials().of(user)));
-    assertThat(target.image().credentials().previous("user200"))
+    assertThat(target.image().credentials().previous("user399"))
         .isPresent()
-        .isEqualTo(source.image().credentials().previous("user200"));
+        .isEqualTo(source.image().credentials().previous("user399"));
   }
 }
