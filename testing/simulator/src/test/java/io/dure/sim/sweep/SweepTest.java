@@ -69,7 +69,7 @@ class SweepTest {
 
   @Test
   void olderCopyOfOneOfTwoReplicasLosesAPlannedElection() {
-    assertCasePasses("pair-stopped:restore:.:33", "with the election wait");
+    assertCasePasses("pair-stopped:restore:.:36", "with the election wait");
   }
 
   @Test
