@@ -40,6 +40,9 @@ record SegmentRules(Run run, Ledger ledger) {
     if (views.stream().allMatch(it -> bytesWithNext > it.segmentBytes())) {
       return Optional.of(Event.SEGMENTS_ROLLED_BY_SIZE);
     }
+    if (run.hadFaultsSince(next.sentMs())) {
+      return Optional.empty(); // a replay of the journal appends several batches at once
+    }
     long firstMs = segment.firstTimestampMs();
     return Optional.of(Event.SEGMENTS_ROLLED_BY_TIME)
         .filter(_ ->
