@@ -157,7 +157,7 @@ class MetadataRecoveryTest {
         .write(
             new MetadataSnapshots.Stored(whole.end(), whole.epoch()),
             ImageSnapshot.write(whole.image()));
-    DiskCopy intact = disk.copy();
+    DiskCopy intact = disk.copyWithUnflushed(); // a stop does not flush its recovery point
 
     for (int at = 0; at < whole.log().sizeBytes(); at += 7) {
       disk.restore(intact);
@@ -187,7 +187,7 @@ class MetadataRecoveryTest {
     cluster.runForMs(2_000);
     cluster.stop(node);
     Found whole = MetadataRecovery.inspect(disk, cluster.voters());
-    DiskCopy intact = disk.copy();
+    DiskCopy intact = disk.copyWithUnflushed(); // a stop does not flush its recovery point
 
     for (int at = 0; at < whole.log().sizeBytes(); at += 7) {
       disk.restore(intact);
