@@ -58,8 +58,7 @@ public enum TopicOwner {
         : image.topic(id).map(it -> of(it.name(), it.configs())).orElse(NONE);
   }
 
-  /** Returns the owner of a topic that is neither mirrored nor being restored. */
-  public static TopicOwner of(String name, Map<String, String> overrides) {
+  private static TopicOwner of(String name, Map<String, String> overrides) {
     return RegistryTopic.isEnabled(name, overrides) ? REGISTRY : ofName(name);
   }
 

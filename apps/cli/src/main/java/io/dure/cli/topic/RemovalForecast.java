@@ -5,8 +5,6 @@ import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.OwnPermissions;
 import io.dure.cli.terminal.CommandException;
 import io.dure.config.TopicKeys;
-import io.dure.metadata.TopicOwner;
-import io.dure.metadata.TopicOwner.Action;
 import io.dure.rpc.CheckPermissions.Item;
 import io.dure.security.AclOperation;
 import java.util.List;
@@ -14,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
@@ -21,6 +20,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.internals.Topic;
 
 /**
  * Predicts the outcome of deleting or truncating topics, because Kafka's requests for this have no
@@ -60,37 +60,48 @@ final class RemovalForecast {
         .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
   }
 
-  /** Fails if the brokers would reject the action on one of the topics. */
-  void requireAllowed(Action action) throws ExecutionException, InterruptedException {
+  /** Fails if the brokers would reject the deletion of one of the topics. */
+  void requireDeletable() throws ExecutionException, InterruptedException {
+    require(
+        "deleted",
+        name ->
+            TopicKeys.DELETION_PROTECTION.in(overrides(name)).orElse(Topic.isInternal(name))
+                ? Optional.of("it is protected until deletion.protection=false is set on it")
+                : Optional.empty());
+  }
+
+  /** Fails if the brokers would reject the truncation of one of the topics. */
+  void requireTruncatable() throws ExecutionException, InterruptedException {
+    require(
+        "truncated",
+        name -> {
+          if (Topic.isInternal(name)) {
+            return Optional.of("it is internal");
+          }
+          return TopicKeys.CLEANUP_POLICY.get(settings(name)).equals(List.of("compact"))
+              ? Optional.of("its cleanup.policy does not include delete")
+              : Optional.empty();
+        });
+  }
+
+  private void require(String verb, Function<String, Optional<String>> obstacle)
+      throws ExecutionException, InterruptedException {
     OwnPermissions.require(
         cluster, names.stream().map(it -> Item.onTopic(AclOperation.DELETE, it)).toList());
     Map<String, String> mirrors = OptionalDetails.mirrorsByCopy(cluster);
-    String verb = action == Action.DELETE ? "deleted" : "truncated";
+
     for (String name : names) {
       Optional<String> reason =
           Optional.ofNullable(mirrors.get(name))
               .map(it -> "mirror " + it + " copies it")
-              .or(() -> obstacle(name, action));
+              .or(() ->
+                  Optional.of("it belongs to the schema registry")
+                      .filter(_ -> TopicKeys.REGISTRY.get(overrides(name))))
+              .or(() -> obstacle.apply(name));
       if (reason.isPresent()) {
         throw new CommandException(
             "topic %s cannot be %s, because %s".formatted(name, verb, reason.get()));
       }
     }
-  }
-
-  private Optional<String> obstacle(String name, Action action) {
-    TopicOwner owner = TopicOwner.of(name, overrides(name));
-    if (owner.forbids(action)) {
-      return Optional.of(
-          owner == TopicOwner.REGISTRY ? "it belongs to the schema registry" : "it is internal");
-    }
-    if (action == Action.DELETE) {
-      return TopicOwner.isProtected(name, overrides(name))
-          ? Optional.of("it is protected until deletion.protection=false is set on it")
-          : Optional.empty();
-    }
-    return TopicKeys.CLEANUP_POLICY.get(settings(name)).equals(List.of("compact"))
-        ? Optional.of("its cleanup.policy does not include delete")
-        : Optional.empty();
   }
 }

@@ -13,7 +13,6 @@ import io.dure.cli.terminal.CommandWords;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.config.TopicKeys;
-import io.dure.metadata.TopicOwner;
 import io.dure.rpc.AdminRequest.ListDeletedTopics;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
@@ -34,6 +33,7 @@ import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.internals.Topic;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -77,7 +77,7 @@ final class TopicDeleteCommand implements Callable<Integer> {
       var forecast = new RemovalForecast(cluster, admin, live);
       if (consequences.isDryRun()) {
         Topics.describe(admin, live);
-        forecast.requireAllowed(TopicOwner.Action.DELETE);
+        forecast.requireDeletable();
       }
       List<String> warnings = warnings(forecast, names, erases);
       String question = erases ? "Erase " + count + " permanently?" : "Delete " + count + "?";
@@ -134,7 +134,7 @@ final class TopicDeleteCommand implements Callable<Integer> {
           "this erases %s permanently, because restore.window.ms is 0");
     }
     add.accept(
-        names.stream().filter(TopicOwner::isInternal).toList(),
+        names.stream().filter(Topic::isInternal).toList(),
         "deleting the internal %s permanently erases the state of all its groups or transactions");
     add.accept(
         forecast.with(TopicKeys.DEAD_LETTER_QUEUE.key(), "true"),

@@ -19,7 +19,6 @@ import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
-import io.dure.metadata.TopicOwner;
 import io.dure.rpc.MirrorAdminRequest.DescribeMirrors;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
@@ -99,8 +98,7 @@ final class TruncateCommand implements Callable<Integer>, RequiredAccess.Known {
         }
       }
       if (dryRun) {
-        new RemovalForecast(cluster, admin, List.of(name))
-            .requireAllowed(TopicOwner.Action.DELETE_RECORDS);
+        new RemovalForecast(cluster, admin, List.of(name)).requireTruncatable();
       }
       if (dryRun || !yes) {
         show(plan, false);
