@@ -87,7 +87,9 @@ class JsonOutputIT {
     assertThat(backup("list"))
         .startsWith(
             "{\"url\":\"U\",\"clusterId\":\"I\",\"isOwn\":true,\"points\":[{\"name\":\"P\",\"timeMs\":0}");
-    assertJson(backup("verify"), "{'ok':true,'point':%s,'bytes':0,'damage':[]}".formatted(ref));
+    assertJson(
+        backup("verify"),
+        "{'ok':true,'point':%s,'bytes':0,'damage':[],'unavailable':[]}".formatted(ref));
     assertJson(
         backup("restore --topic t --as u --dry-run"),
         "{'point':%s,'topics':['u'],'notices':[],'gaps':[],'changes':['adds the offsets of groups and the state of queues in the restored topics']}"
