@@ -8,7 +8,6 @@ import static io.dure.sim.cost.SizedCluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
-import io.dure.broker.request.InternalTopics;
 import io.dure.config.StorageKeys;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchBuilder;
@@ -30,8 +29,6 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  * The requests of groups and transactions, and the loading of their coordinators and the metadata.
  */
 final class CoordinatorScenarios {
-  private static final List<String> INTERNAL =
-      List.of(InternalTopics.OFFSETS, InternalTopics.TRANSACTIONS);
 
   private CoordinatorScenarios() {}
 
@@ -127,9 +124,10 @@ final class CoordinatorScenarios {
   }
 
   /**
-   * The internal topics have the default settings, and a history that overwrites the same few keys.
+   * An internal topic has the default settings, and a history that overwrites the same few keys.
+   * The other one stays short, because the killed broker may lead both.
    */
-  static void loading(SizedCluster site) {
+  static void loading(SizedCluster site, String topic) {
     Requests requests = memberOf(site, "group");
     requests.call(
         ApiKeys.OFFSET_COMMIT, "committedOffset", 7L, "committedMetadata", "m".repeat(2_000));
@@ -137,39 +135,35 @@ final class CoordinatorScenarios {
     requests.set("transactionalId", "t".repeat(1_000), "transactionalIds", "t".repeat(1_000));
     requests.call(ApiKeys.INIT_PRODUCER_ID);
     site.settings.put(StorageKeys.COMPACTION_CHECK_MS.key(), "3600000");
-    for (String topic : INTERNAL) {
-      site.write(topic, (log, epoch) -> repeat(log, epoch, site));
-    }
+    site.write(topic, (log, epoch) -> repeat(log, epoch, site));
     Runnable load =
         () -> {
           assertThat(requests.call(ApiKeys.OFFSET_FETCH).toString()).contains("committedOffset=7,");
           requests.call(ApiKeys.DESCRIBE_TRANSACTIONS);
           requests.call(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, "groupId", "queue");
         };
-    failOver(site, "before a compaction", load, EACH_RECORD);
+    failOver(site, topic, "before a compaction", load, EACH_RECORD);
     site.settings.put(StorageKeys.COMPACTION_CHECK_MS.key(), "500");
     site.restart();
     site.cluster.runForMs(TaskScenarios.FREE_MS);
-    failOver(site, "after a compaction", load);
+    failOver(site, topic, "after a compaction", load);
   }
 
   private static void failOver(
-      SizedCluster site, String when, Runnable load, Allowance... allowed) {
-    for (String topic : INTERNAL) {
-      site.restart();
-      site.cluster.runForMs(2_000);
-      NodeId leader = site.admin.awaitLeader(site.partition(topic));
-      site.measure(
-          "loading " + topic + " " + when,
-          () -> {
-            site.cluster.kill(leader);
-            site.cluster.runForMs(1_000);
-            load.run();
-          },
-          allowed);
-      site.cluster.start(leader);
-      site.admin.awaitServing();
-    }
+      SizedCluster site, String topic, String when, Runnable load, Allowance... allowed) {
+    site.restart();
+    site.cluster.runForMs(2_000);
+    NodeId leader = site.admin.awaitLeader(site.partition(topic));
+    site.measure(
+        "loading " + topic + " " + when,
+        () -> {
+          site.cluster.kill(leader);
+          site.cluster.runForMs(1_000);
+          load.run();
+        },
+        allowed);
+    site.cluster.start(leader);
+    site.admin.awaitServing();
   }
 
   private static void repeat(PartitionLog log, int epoch, SizedCluster site) {

@@ -1,5 +1,6 @@
 package io.dure.sim.cost;
 
+import static io.dure.sim.cost.Allowance.ABORTED_SEARCH;
 import static io.dure.sim.cost.Allowance.COPY;
 import static io.dure.sim.cost.Allowance.EACH_RECORD;
 import static io.dure.sim.cost.Allowance.EACH_SEGMENT;
@@ -179,7 +180,7 @@ final class FeatureScenarios {
         EACH_RECORD);
     TaskScenarios.append(site);
     site.restart();
-    site.measure("CreateRestorePoint", () -> takePoint(site, requests));
+    site.measure("CreateRestorePoint", () -> takePoint(site, requests), ABORTED_SEARCH);
     requests.send(new BackupAdminRequest.DescribeBackup());
     var backup =
         requests

@@ -1,5 +1,6 @@
 package io.dure.sim.cost;
 
+import io.dure.broker.request.InternalTopics;
 import io.dure.sim.SimScheduler;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,14 @@ record Scenario(String name, int nodes, Content content, Consumer<SizedCluster> 
     }
     all.add(new Scenario("registry", 1, Content.TRANSACTIONS, FeatureScenarios::registry));
     all.add(new Scenario("groups", 1, Content.TRANSACTIONS, CoordinatorScenarios::groups));
-    all.add(new Scenario("loading", 3, Content.TRANSACTIONS, CoordinatorScenarios::loading));
+    for (String topic : List.of(InternalTopics.OFFSETS, InternalTopics.TRANSACTIONS)) {
+      all.add(
+          new Scenario(
+              "loading " + topic,
+              3,
+              Content.TRANSACTIONS,
+              it -> CoordinatorScenarios.loading(it, topic)));
+    }
     all.add(new Scenario("metadata", 3, Content.TRANSACTIONS, CoordinatorScenarios::metadata));
     return all;
   }

@@ -139,14 +139,18 @@ final class SizedCluster {
               epoch)) {
         writer.accept(log, epoch);
       }
-      // The operating system has long since written the indexes of old records.
-      for (String name : cluster.disk(node).files()) {
-        try (DiskFile file = cluster.disk(node).open(name)) {
-          file.flush();
-        }
-      }
+      writeBack(node);
     }
     start();
+  }
+
+  /** Flushes all files, as the operating system does with the indexes of old records. */
+  void writeBack(NodeId node) {
+    for (String name : cluster.disk(node).files()) {
+      try (DiskFile file = cluster.disk(node).open(name)) {
+        file.flush();
+      }
+    }
   }
 
   /** Starts all brokers, and waits until they serve. */

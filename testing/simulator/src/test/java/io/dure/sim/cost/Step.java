@@ -2,6 +2,7 @@ package io.dure.sim.cost;
 
 import io.dure.log.recovery.EpochFile;
 import io.dure.log.settings.LogSettings;
+import io.dure.runtime.tail.TailCache;
 import io.dure.sim.DiskCost;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -65,7 +66,20 @@ final class Step {
   private boolean isExempt(DiskCost cost, String file, boolean isInTurn) {
     return (isBytes(cost) && file.contains("recovery-checkpoint"))
         || (cost == DiskCost.UNCACHED_READS && file.endsWith(EpochFile.NAME))
+        || (cost == DiskCost.UNCACHED_READS && isInTurn && isBeginningATail())
         || (allowed.contains(Allowance.ABORTED_SEARCH) && !isInTurn && file.endsWith(".txnindex"));
+  }
+
+  /**
+   * A log that enters the tail cache reads its last block. Linux also reads that block for an
+   * append through the page cache.
+   */
+  private static boolean isBeginningATail() {
+    return StackWalker.getInstance()
+        .walk(frames ->
+            frames.anyMatch(it ->
+                it.getClassName().equals(TailCache.class.getName())
+                    && it.getMethodName().equals("begin")));
   }
 
   void onTurnEnded() {
@@ -102,7 +116,13 @@ final class Step {
         };
     long workingSpace = cost == DiskCost.USED_BYTES && eachRecord ? 2L * size.segmentBytes() : 0;
     long firstPages = cost == DiskCost.READ_BYTES && eachSegment ? 4096L * size.segments() : 0;
-    return (grows ? PROPORTIONAL : CONSTANT) * small + noise(cost) + firstPages + workingSpace;
+    // A snapshot lists the uncommitted transactions of a portion, and a shorter one may replace it.
+    long snapshot = cost == DiskCost.FREED_BYTES && eachRecord ? PORTION_BYTES : 0;
+    return (grows ? PROPORTIONAL : CONSTANT) * small
+        + noise(cost)
+        + firstPages
+        + workingSpace
+        + snapshot;
   }
 
   private long turnLimit(DiskCost cost, long small, Size size) {

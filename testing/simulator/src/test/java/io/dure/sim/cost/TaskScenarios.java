@@ -123,6 +123,7 @@ final class TaskScenarios {
     append(site);
     site.cluster.kill(FIRST);
     site.measure("start after a kill", site::start, OPENING, BLOCKING_READS);
+    site.writeBack(FIRST);
     append(site);
     site.cluster.powerOff(FIRST);
     site.measure("start after a power loss", site::start, OPENING, BLOCKING_READS);

@@ -10,9 +10,10 @@
  *
  * <p>A step fails if a count more than doubles, beyond a small margin, or if an event loop reads
  * from the device. It declares each exception as an {@code Allowance}, such as a total that grows
- * with the records to be copied. The bytes of recovery points, which list every segment, and the
- * one read of {@code leader-epochs} at the first append are not counted. With the long transaction,
- * only turns are compared. A failure shows both counts, and for a turn also a stack trace.
+ * with the records to be copied. The bytes of recovery points, which list every segment, the one
+ * read of {@code leader-epochs} at the first append, and that of the last block of a log that
+ * enters the tail cache are not counted. With the long transaction, only turns are compared. A
+ * failure shows both counts, and for a turn also a stack trace.
  *
  * <p>Every row of the table of operations needs a step. Requests for SASL, tokens and CAs are only
  * rejected here, and the four that the server's console handles are not sent. Commands and console
