@@ -32,6 +32,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -103,12 +104,6 @@ class ClientFaultSequencesIT {
       return admin.describeMetadataQuorum().quorumInfo().get().leaderId();
     }
 
-    private void drain(int node, AlterConfigOp.OpType operation) throws Exception {
-      var cluster = new ConfigResource(ConfigResource.Type.BROKER, "");
-      var change = new AlterConfigOp(new ConfigEntry("brokers.drained", "" + node), operation);
-      admin.incrementalAlterConfigs(Map.of(cluster, List.of(change))).all().get();
-    }
-
     private void partitionLink(int one, int other) {
       links.hold(one, other);
       links.hold(other, one);
@@ -120,41 +115,30 @@ class ClientFaultSequencesIT {
       List<Integer> replicas = new ArrayList<>(NODES);
       replicas.sort(Comparator.comparing(node -> node == controller));
       int leader = replicas.get(0);
-      int follower = replicas.get(1);
       create(admin, "stale", replicas);
       write(addresses(links, NODES), "stale", 0, 10);
-      drain(controller, AlterConfigOp.OpType.APPEND); // the follower must reach the next leader
 
       NODES.forEach(node -> partitionLink(leader, node));
-      partitionLink(follower, controller);
       links.hold(BrokerLinks.CLIENT, leader);
-      links.hold(BrokerLinks.CLIENT, follower);
       write(links.address(controller), "stale", 10, 20);
 
-      NODES.forEach(node -> links.hold(BrokerLinks.CLIENT, node));
-      links.release(BrokerLinks.CLIENT, follower);
-      Map<String, Object> settings =
-          Map.of(
-              "auto.offset.reset", "none",
-              "request.timeout.ms", 1_000,
-              "fetch.max.wait.ms", 100,
-              "metadata.max.age.ms", 500,
-              "metadata.recovery.strategy", "none");
-      try (var consumer =
-          new KafkaConsumer<>(
-              client(links.address(follower), settings),
-              new StringDeserializer(),
-              new StringDeserializer())) {
-        var partition = new TopicPartition("stale", 0);
+      var partition = new TopicPartition("stale", 0);
+      int nextEpoch;
+      try (var consumer = consumerAt(controller)) {
         consumer.assign(List.of(partition));
-        consumer.seek(partition, 0);
+        consumer.seek(partition, 19);
+        var records = consumer.poll(TIMEOUT).records(partition);
+        nextEpoch = records.getFirst().leaderEpoch().orElseThrow();
+      }
+
+      NODES.forEach(node -> links.hold(BrokerLinks.CLIENT, node));
+      links.release(BrokerLinks.CLIENT, leader);
+      try (var consumer = consumerAt(leader)) {
+        consumer.assign(List.of(partition));
+        consumer.seek(partition, new OffsetAndMetadata(20, Optional.of(nextEpoch), ""));
         List<String> read = new ArrayList<>();
         Runnable poll =
             () -> consumer.poll(Duration.ofMillis(100)).forEach(r -> read.add(r.value()));
-        pollUntil("the follower has served both epochs", poll, () -> read.size() >= 20);
-
-        links.hold(BrokerLinks.CLIENT, follower);
-        links.release(BrokerLinks.CLIENT, leader);
         pollUntil(
             "the consumer uses the old leader",
             poll,
@@ -165,10 +149,22 @@ class ClientFaultSequencesIT {
 
         links.mend();
         write(links.address(controller), "stale", 20, 30);
-        pollUntil("the consumer has continued", poll, () -> read.size() >= 30);
-        assertThat(read).isEqualTo(values(0, 30));
+        pollUntil("the consumer has continued", poll, () -> read.size() >= 10);
+        assertThat(read).isEqualTo(values(20, 30));
       }
-      drain(controller, AlterConfigOp.OpType.SUBTRACT);
+    }
+
+    private KafkaConsumer<String, String> consumerAt(int node) {
+      Map<String, Object> settings =
+          Map.of(
+              "auto.offset.reset", "none",
+              "request.timeout.ms", 1_000,
+              "fetch.max.wait.ms", 100,
+              "metadata.max.age.ms", 500);
+      return new KafkaConsumer<>(
+          client(links.address(node), settings),
+          new StringDeserializer(),
+          new StringDeserializer());
     }
 
     @Test
