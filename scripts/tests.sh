@@ -79,14 +79,16 @@ reports_since() {
 # run_tests COMMAND EVERY [ARGS…]: builds and tests SELECTION. Prints only progress, failures and a summary, as
 # tests.awk describes; test output goes to files. A module's failures do not keep the modules above it from running.
 run_tests() {
-  local tty=0 log="$ROOT/target/$1.log" started status=0
+  local tty=0 log="$ROOT/target/$1.log" started status=0 filter=(awk)
   [[ ! -t 2 ]] || tty=1
+  # Without this option, mawk, which is Debian's awk, reads nothing from a pipe until its buffer is full.
+  ! command -v mawk > /dev/null || filter=(mawk -W interactive)
   find_tools
   mkdir -p "$ROOT/target"
   started="$(mktemp)"
   maven_modules -Dassembly.skip -Dmaven.test.redirectTestOutputToFile=true -Dmaven.test.failure.ignore=true \
     -Dsurefire.failIfNoSpecifiedTests=false "${SELECTION[@]}" -am package "${@:3}" 2>&1 | tee "$log" \
-    | awk -v "tty=$tty" -v "command=$1" -v "every=$2" -f "$ROOT/scripts/tests.awk" || status=$?
+    | "${filter[@]}" -v "tty=$tty" -v "command=$1" -v "every=$2" -f "$ROOT/scripts/tests.awk" || status=$?
   [[ "$1" == lint ]] || reports_since "$started" | awk '/<testcase /' | awk -f "$ROOT/scripts/slowest.awk"
   reports_since "$started" | awk -v "strict=${DURE_FAIL_ON_SKIP:-0}" -v "allowed=$ROOT/scripts/allowed-skips.txt" \
     -f "$ROOT/scripts/skipped.awk" || status=$?
