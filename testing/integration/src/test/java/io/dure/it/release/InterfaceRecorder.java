@@ -43,7 +43,13 @@ record InterfaceRecorder(
 
   /** The ends of the paths to objects in which all keys are data. */
   private static final List<String> MAPS =
-      List.of(".facts", ".recordLoss", ".restorableUntil", "log-level ");
+      List.of(
+          ".facts",
+          ".recordLoss",
+          ".restorableUntil",
+          "log-level ",
+          "export [].topics",
+          "export [].schemas");
 
   InterfaceRecorder with(String... clusterOptions) {
     return new InterfaceRecorder(lines, runner, directory, List.of(clusterOptions));

@@ -1,6 +1,7 @@
 package io.dure.it.release;
 
 import static java.util.stream.Collectors.toMap;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dure.it.fixture.BackupClient;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 
 /**
  * Runs each command that has {@code -o json}, in a state in which its lists have entries, and reads
@@ -49,10 +51,8 @@ final class InterfaceSamples {
           "perf --duration 1s --max-bytes 10KiB -p 1",
           "group reset app --topic orders --to 1 --create",
           "topic producers orders",
-          "topic consumers orders",
-          "client list",
-          "client describe --user ANONYMOUS",
-          "client disconnect --client-id absent");
+          "topic consumers orders");
+      clients(dure, client);
       schemas(dure);
       groups(dure, cluster, client);
       queues(dure, cluster);
@@ -68,7 +68,11 @@ final class InterfaceSamples {
       try (var producer = client.producer(Map.of("client.id", "slow"))) {
         producer.send(new ProducerRecord<>("orders", 1, "k", "x".repeat(50_000))).get();
         dure.metrics(
-            cluster.broker(1), "dure_throttled_seconds", "dure_topic_lag_uncounted_partitions");
+            cluster.broker(1),
+            "dure_throttled_seconds",
+            "dure_topic_lag_uncounted_partitions",
+            "dure_registry_subjects",
+            "dure_software_connections");
       }
       Path file =
           Files.writeString(
@@ -83,6 +87,17 @@ final class InterfaceSamples {
           "profile create test");
       local.sample("profile use test", "profile list", "profile show test", "profile delete test");
     }
+  }
+
+  private static void clients(InterfaceRecorder dure, BackupClient client) throws Exception {
+    client.create("small", 1, Map.of("max.message.bytes", "100"));
+    try (var producer = client.producer(Map.of("client.id", "failing"))) {
+      var tooLarge = producer.send(new ProducerRecord<>("small", "x".repeat(1_000)));
+      assertThatThrownBy(tooLarge::get).hasCauseInstanceOf(RecordTooLargeException.class);
+      dure.sampleWhen("MESSAGE_TOO_LARGE", "client list");
+      dure.sampleWhen("MESSAGE_TOO_LARGE", "client describe --user ANONYMOUS");
+    }
+    dure.sample("client disconnect --client-id absent");
   }
 
   private static void schemas(InterfaceRecorder dure) throws Exception {
@@ -145,6 +160,7 @@ final class InterfaceSamples {
       dure.metrics(
           cluster.broker(1),
           "dure_group_lag_seconds",
+          "dure_group_deleted_records",
           "dure_topic_lag_seconds",
           "dure_queue_oldest_waiting_seconds");
       dure.sample("queue redrive jobs --all --yes");
@@ -311,7 +327,9 @@ final class InterfaceSamples {
           "user rotate ann --finish",
           "acl add ann --write orders",
           "acl list",
-          "team create web --storage 1GiB --require replicas>=1",
+          "team create web --storage 1GiB --require replicas>=1");
+      dure.sampleWhen("storedBytes", "team show web");
+      dure.sample(
           "team alter web --partitions 10",
           "team add web ann --role owner",
           "team share web bob --read web.orders",
@@ -319,19 +337,22 @@ final class InterfaceSamples {
           "team show web",
           "team unshare web bob",
           "team remove web ann",
-          "team delete web",
           "acl check ann write topic orders",
           "acl remove ann --write orders");
       String password = dure.sample("user password ann --no-files").at("/client/password").asText();
       try (HttpClient http = HttpClient.newHttpClient()) {
         String console = cluster.broker(1).console().split(" ", 2)[0];
-        dure.addMetrics(dure.route(http, console, "GET", "/metrics", ""));
+        dure.addMetrics(
+            BackupClient.eventually()
+                .until(
+                    () -> dure.route(http, console, "GET", "/metrics", ""),
+                    it -> it.contains("\ndure_team_stored_bytes")));
         dure.route(http, console, "GET", "/health/live", "");
         dure.route(http, console, "GET", "/health/ready", "");
         dure.route(http, console, "POST", "/api/login", "user=ann&password=" + password);
         dure.route(http, console, "POST", "/api/logout", "");
       }
-      dure.sample("user delete ann", "audit");
+      dure.sample("team delete web", "user delete ann", "audit");
       JsonNode names = dure.sample("ca show", "ca add").at("/nodes/0/trusts");
       dure.sample(
           "ca trust",
