@@ -2,6 +2,7 @@ package io.dure.log.segment;
 
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.EpochHistory;
+import java.nio.ByteBuffer;
 
 /**
  * Tracks which bytes of a segment are known to match their checksums. Reads are served directly
@@ -17,7 +18,7 @@ import io.dure.log.format.EpochHistory;
 final class ReadCheck {
   private static final long PERIOD_MS = 1_000;
 
-  /** The position from which the appended bytes are trusted. */
+  /** The position from which the appended bytes are trusted. It may be inside a batch. */
   private int appendedFrom;
 
   private long periodStartMs;
@@ -79,14 +80,15 @@ final class ReadCheck {
   }
 
   /**
-   * Verifies the bytes of a slice that are not known to be intact.
+   * Verifies the batches of a slice that are not known to be intact.
    *
    * @param slice complete batches of the segment
    * @throws io.dure.base.DiskException if a batch is corrupt
    */
   void verify(LogSlice slice, EpochHistory history) {
     int from = (int) slice.position();
-    int to = Math.min(from + slice.sizeBytes(), appendedFrom);
+    int end = from + slice.sizeBytes();
+    int to = Math.min(end, appendedFrom);
     if (from >= to || (from >= readFrom && to <= readTo)) {
       return;
     }
@@ -98,12 +100,11 @@ final class ReadCheck {
       readTo = from;
       readToOffset = slice.from();
     }
-    var batches = new BatchReader(slice.file(), readTo, to, readToOffset, history);
-    long reached = readToOffset;
-    while (batches.hasMore()) {
-      reached = BatchFormat.endOffset(batches.next(), 0);
+    var batches = new BatchReader(slice.file(), readTo, end, readToOffset, history);
+    while (readTo < to) {
+      ByteBuffer batch = batches.next();
+      readTo += batch.limit();
+      readToOffset = BatchFormat.endOffset(batch, 0);
     }
-    readTo = to;
-    readToOffset = reached;
   }
 }
