@@ -198,6 +198,10 @@ class RestartedBrokerIT {
                 .formatted(cluster.port(1), port, cluster.port(3));
         empty =
             BrokerFork.start("moved", port, directory, List.of("--node", "2", "--cluster", moved));
+        assertThat(empty.awaitReadyOrExit()).isFalse();
+
+        List<String> remedy = List.of("--node", "2", "--join", cluster.address(1));
+        empty = BrokerFork.start("joined", port, directory, remedy);
         empty.awaitReady();
       } finally {
         empty.kill();

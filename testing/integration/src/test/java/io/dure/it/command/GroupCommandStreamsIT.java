@@ -129,7 +129,7 @@ class GroupCommandStreamsIT {
       String tasks =
           "\"process\":\"process-a\",\"endpoint\":\"a:80\",\"active\":[\"0_%d\"],\"standby\":[{\"task\":\"0_%d\",\"lag\":7}]"
               .formatted(ofA, ofB);
-      String first = "\"lag\":2,\"member\":\"%s\"".formatted(ofA == 0 ? "a" : "b");
+      String first = "\"lag\":2,\"deleted\":0,\"member\":\"%s\"".formatted(ofA == 0 ? "a" : "b");
       assertThat(ok("group describe shop -o json")).contains(tasks, first, "\"problems\":[]");
       awaitPage("/api/group?group=shop", tasks, "\"type\":\"streams\"", "\"holds\":\"orders 0\"");
       awaitPage("/metrics", "dure_group_lag_records{group=\"shop\"} 2");

@@ -72,7 +72,7 @@ class MirrorQueuesIT {
 
       assertThat(target.ok("mirror failover old --yes")).contains("queue reset");
       assertThat(target.ok("mirror status old"))
-          .contains("[OFFSETS_NOT_COPIED]", "queue create -b", "--start earliest");
+          .contains("[OFFSETS_NOT_COPIED]", "queue create --start earliest", "add -b ");
       target.ok("queue create orders --topic orders --start earliest");
       assertThat(ShareQueue.accept(after.consumer(), 2)).hasToString("[a#1, b#1]");
     }

@@ -68,7 +68,7 @@ class ShareResponsesIT {
       for (int partition = 0; partition < 6; partition++) {
         replicas.put(partition, List.of(1 + partition % brokers));
       }
-      queue.configure("share.record.lock.duration.ms=60000");
+      queue.configure("share.record.lock.duration.ms=60000", "share.delivery.count.limit=5");
       queue.create(new NewTopic(queue.name, replicas));
       try (var producer = queue.producer("linger.ms=1000")) {
         for (int i = 0; i < 240; i++) {
