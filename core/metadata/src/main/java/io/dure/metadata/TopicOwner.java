@@ -3,7 +3,6 @@ package io.dure.metadata;
 import static io.dure.text.ProgramName.DURE;
 
 import io.dure.base.TopicId;
-import io.dure.config.TopicKeys;
 import io.dure.metadata.TopicOwner.Action;
 import io.dure.wire.WireError;
 import java.util.Map;
@@ -73,11 +72,6 @@ public enum TopicOwner {
 
   public static boolean isInternal(String name) {
     return ofName(name) != NONE;
-  }
-
-  /** An internal topic is protected by default, because its deletion cannot be undone. */
-  public static boolean isProtected(String name, Map<String, String> overrides) {
-    return TopicKeys.DELETION_PROTECTION.in(overrides).orElse(isInternal(name));
   }
 
   public boolean forbids(Action action) {

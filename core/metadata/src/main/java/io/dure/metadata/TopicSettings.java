@@ -47,10 +47,18 @@ public final class TopicSettings {
    */
   public record Layer(Source source, String key, String value) {}
 
+  /** An internal topic is protected by default, because its deletion cannot be undone. */
+  private static final Map<String, String> INTERNAL_DEFAULTS =
+      Map.of(TopicKeys.DELETION_PROTECTION.key(), "true");
+
   private final Map<String, String> overrides;
   private final Map<String, String> broker;
   private final Map<String, String> allBrokers;
   private final Map<String, String> staticDefaults;
+
+  /** The defaults in which this topic differs from others. */
+  private final Map<String, String> ownDefaults;
+
   private final boolean requiresBothReplicas;
 
   private TopicSettings(
@@ -58,7 +66,9 @@ public final class TopicSettings {
       Map<String, String> broker,
       Map<String, String> allBrokers,
       Map<String, String> staticDefaults,
+      boolean isInternal,
       boolean requiresBothReplicas) {
+    this.ownDefaults = isInternal ? INTERNAL_DEFAULTS : Map.of();
     this.requiresBothReplicas = requiresBothReplicas;
     this.overrides = overrides;
     this.broker = broker;
@@ -68,12 +78,12 @@ public final class TopicSettings {
 
   /** Returns the topic's overrides and Kafka's defaults, without any broker settings. */
   public static TopicSettings of(TopicImage topic) {
-    return of(topic.configs());
+    return new TopicSettings(topic.configs(), Map.of(), Map.of(), Map.of(), topic.internal(), true);
   }
 
   /** Returns these topic overrides and Kafka's defaults, without any broker settings. */
   public static TopicSettings of(Map<String, String> overrides) {
-    return new TopicSettings(Map.copyOf(overrides), Map.of(), Map.of(), Map.of(), true);
+    return new TopicSettings(Map.copyOf(overrides), Map.of(), Map.of(), Map.of(), false, true);
   }
 
   /**
@@ -88,6 +98,7 @@ public final class TopicSettings {
       TopicImage topic, ClusterImage image, NodeId self, Map<String, String> staticDefaults) {
     return effective(
         topic.configs(),
+        topic.internal(),
         topic.internal()
             || TwoReplicas.requiresBoth(topic.configs(), topic.requiresBothReplicas(), image),
         image,
@@ -102,11 +113,17 @@ public final class TopicSettings {
       NodeId self,
       Map<String, String> staticDefaults) {
     return effective(
-        overrides, TwoReplicas.requiresBoth(overrides, true, image), image, self, staticDefaults);
+        overrides,
+        false,
+        TwoReplicas.requiresBoth(overrides, true, image),
+        image,
+        self,
+        staticDefaults);
   }
 
   private static TopicSettings effective(
       Map<String, String> overrides,
+      boolean isInternal,
       boolean requiresBothReplicas,
       ClusterImage image,
       NodeId self,
@@ -117,6 +134,7 @@ public final class TopicSettings {
         configs.ofBroker(self),
         configs.ofAllBrokers(),
         Map.copyOf(staticDefaults),
+        isInternal,
         requiresBothReplicas);
   }
 
@@ -157,6 +175,7 @@ public final class TopicSettings {
     return setting
         .in(overrides)
         .or(() -> setting.synonym().flatMap(this::ofBrokers))
+        .or(() -> setting.in(ownDefaults))
         .orElseGet(setting::parsedDefault);
   }
 
@@ -174,7 +193,9 @@ public final class TopicSettings {
       add(layers, Source.ALL_BROKERS, key, allBrokers);
       add(layers, Source.STARTED, key, staticDefaults);
     }
-    layers.add(new Layer(Source.DEFAULT, key, setting.defaultValue()));
+    layers.add(
+        new Layer(
+            Source.DEFAULT, key, ownDefaults.getOrDefault(setting.key(), setting.defaultValue())));
     return layers;
   }
 

@@ -20,6 +20,7 @@ import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
  * Predicts the outcome of deleting groups, whose request applies to a group of any type.
@@ -103,21 +104,25 @@ public record GroupDeletion(
     }
     var losses = new ArrayList<String>();
     lags.forEach((topic, lag) -> ShareGroups.forgotten(topic, lag).ifPresent(losses::add));
-    long dead = lags.isEmpty() ? 0 : deadRecords(queue);
-    if (dead > 0) {
-      losses.add("makes it impossible to redrive " + Plural.count(dead, "dead record"));
+    if (!lags.isEmpty()) {
+      deadRecords(queue).ifPresent(it -> losses.add("makes it impossible to redrive " + it));
     }
     return losses;
   }
 
-  private long deadRecords(String queue) throws InterruptedException {
+  /** Describes the dead records, unless there are known to be none. */
+  private Optional<String> deadRecords(String queue) throws InterruptedException {
     var request = new AdminRequest.DescribeQueue(queue);
     try {
       DureAdmin dure = cluster.connection().dureAdmin();
-      return QueueTotals.of(dure.call(request, OptionalDetails.timeoutMs(cluster)).partitions())
-          .dead();
+      long dead =
+          QueueTotals.of(dure.call(request, OptionalDetails.timeoutMs(cluster)).partitions())
+              .dead();
+      return dead > 0 ? Optional.of(Plural.count(dead, "dead record")) : Optional.empty();
+    } catch (UnsupportedVersionException _) {
+      return Optional.empty(); // Apache Kafka cannot redrive records
     } catch (ExecutionException | KafkaException _) {
-      return 0; // Apache Kafka cannot redrive records
+      return Optional.of("any dead records");
     }
   }
 }

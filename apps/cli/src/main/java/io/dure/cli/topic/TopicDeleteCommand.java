@@ -132,6 +132,9 @@ final class TopicDeleteCommand implements Callable<Integer> {
       add.accept(
           forecast.with(TopicKeys.RESTORE_WINDOW_MS.key(), "0"),
           "this erases %s permanently, because restore.window.ms is 0");
+      add.accept(
+          forecast.withUnknownSettings(),
+          "the settings of %s cannot be read, so the deletion may be permanent");
     }
     add.accept(
         names.stream().filter(Topic::isInternal).toList(),

@@ -8,7 +8,6 @@ import io.dure.controller.state.CommandJob;
 import io.dure.controller.state.ControllerContext;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.TopicImage;
-import io.dure.metadata.TopicOwner;
 import io.dure.metadata.TopicOwner.Action;
 import io.dure.metadata.TopicSettings;
 import io.dure.wire.WireError;
@@ -100,7 +99,7 @@ public final class TopicDeletions {
     return context
         .image()
         .topic(id)
-        .filter(topic -> TopicOwner.isProtected(topic.name(), topic.configs()))
+        .filter(topic -> TopicSettings.of(topic).get(TopicKeys.DELETION_PROTECTION))
         .map(topic ->
             CommandResult.Result.rejected(
                 WireError.POLICY_VIOLATION,

@@ -191,8 +191,23 @@ class ConsequencesIT {
     }
     assertThat(declined("group delete held")).contains("forgets its offsets in topic kept");
 
+    assertThat(admin("config describe topic __consumer_offsets"))
+        .containsPattern("deletion.protection +true");
     admin("config set topic __consumer_offsets deletion.protection=false");
     assertThat(dryRun("topic delete __consumer_offsets")).contains("permanently erases");
+  }
+
+  @Test
+  void settingsThatTheUserMayNotReadAreNotTakenForDefaults() throws Exception {
+    admin("topic create brief -c restore.window.ms=0");
+    admin("user create remover");
+    admin("acl add remover delete topic brief");
+
+    assertThat(unchanged(terminal, "remover", "topic delete brief", 1))
+        .contains("settings of topic brief", "may be permanent", "[y/N]");
+    assertThat(unchanged(script, "remover", "topic truncate brief --dry-run", 0))
+        .contains("settings of topic brief", "may reject");
+    assertThat(unchanged(script, "admin", "topic delete absent", 1)).doesNotContain("settings of");
   }
 
   @Test
@@ -222,6 +237,9 @@ class ConsequencesIT {
         .until(
             () -> run(script, "admin", "queue delete doomed --dry-run").errors(),
             it -> it.contains("impossible to redrive 1 dead record"));
+    admin("user create outsider");
+    assertThat(unchanged(terminal, "outsider", "queue delete doomed", 1))
+        .contains("impossible to redrive any dead records");
   }
 
   @Test
