@@ -45,41 +45,41 @@
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
     <kafka.version>4.4.0</kafka.version>
-    <!-- The latest release that is complete on Maven Central: 4.4.0 lacks the file connectors, and older ones are
-         incompatible with it. -->
-    <kafka.complete.version>4.3.1</kafka.complete.version>
+    <!-- The acceptance tests run the programs and test suites of this release, and upgrade Streams from it. -->
+    <kafka.previous.version>4.3.1</kafka.previous.version>
     <!-- dure-test works with these versions and later ones. -->
     <kafka.oldest.version>3.9.1</kafka.oldest.version>
     <junit.oldest.version>5.11.4</junit.oldest.version>
-    <!-- The versions that kafka-clients depends on; raise them together with it. -->
-    <lz4.version>1.11.2</lz4.version>
-    <snappy.version>1.1.10.7</snappy.version>
-    <zstd.version>1.5.7-17</zstd.version>
+    <!-- These replace the versions that kafka-clients depends on, and must stay compatible with it. -->
+    <lz4.version>1.17.1</lz4.version>
+    <snappy.version>1.1.10.13</snappy.version>
+    <zstd.version>1.6.0-3</zstd.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <cel.version>0.15.0</cel.version>
     <commons-io.version>2.22.0</commons-io.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
-    <re2j.version>1.8</re2j.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <re2j.version>1.9</re2j.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <avro.version>1.12.2</avro.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <!-- Release 3 requires Jackson 3, and Avro requires Jackson 2. -->
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
-    <jose4j.version>0.9.6</jose4j.version>
+    <jose4j.version>0.9.7</jose4j.version>
     <prometheus.version>1.10.0</prometheus.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
-    <jackson.version>2.22.3</jackson.version>
-    <log4j.version>2.25.4</log4j.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
+    <jackson.version>2.23.1</jackson.version>
+    <log4j.version>2.26.1</log4j.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <async-profiler.version>4.5</async-profiler.version>
+    <async-profiler.version>4.6</async-profiler.version>
     <jmh.version>1.37</jmh.version>
-    <errorprone.version>2.52.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <google-java-format.version>2.0.0</google-java-format.version>
   </properties>
 
@@ -95,12 +95,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.6.3</version>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-toolchains-plugin</artifactId>
-          <version>3.3.0</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -115,24 +110,12 @@
             <parameters>true</parameters>
             <proc>none</proc>
             <showWarnings>false</showWarnings>
-            <!-- The compiler runs in Maven's JVM, where later modules find it warm. If that JVM is older than Java 25,
-                 each compilation starts a process, to which the -J options apply. -->
-            <compilerArgs>
-              <arg>-J-XX:+UseSerialGC</arg>
-              <!-- The optimizing compiler would occupy a second CPU without making javac faster. -->
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <!-- The launcher's initial heap of 8 MB causes hundreds of collections. -->
-              <arg>-J-Xms512m</arg>
-              <!-- Huge pages exist only on Linux. -->
-              <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
-              <arg>-J-XX:+UseTransparentHugePages</arg>
-            </compilerArgs>
           </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -186,7 +169,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -203,29 +186,14 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.6,)</version>
+                  <version>[3.10.0,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requirePluginVersions/>
                 <banDuplicatePomDependencyVersions/>
               </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- Maven itself may run on Java 17; compiling and testing is done by the JDK found here. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[25,)</version>
             </configuration>
           </execution>
         </executions>

@@ -53,10 +53,9 @@ MAVEN_FLAGS+=' --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-
 [[ "$OSTYPE" != linux* ]] || MAVEN_FLAGS+=' -XX:+UseTransparentHugePages'
 readonly MAVEN_FLAGS
 
-# maven DIRECTORY [ARGS…]: runs Maven after find_maven. Resumable downloads are disabled, because concurrent builds
-# with Maven 3.8 would share their partial files.
+# maven DIRECTORY [ARGS…]: runs Maven after find_maven.
 maven() {
-  JAVA_HOME="$JDK" MAVEN_OPTS="${MAVEN_OPTS:-$MAVEN_FLAGS}" "$MVN" -B -Daether.connector.resumeDownloads=false \
+  JAVA_HOME="$JDK" MAVEN_OPTS="${MAVEN_OPTS:-$MAVEN_FLAGS}" "$MVN" -B \
     ${MVN_SETTINGS[@]+"${MVN_SETTINGS[@]}"} -f "$1/pom.xml" "${@:2}"
 }
 

@@ -148,14 +148,14 @@ jdk_from_conda() {
 # Sets MVN to the installed Maven, or otherwise to the one in TOOLS, which is installed if necessary. Sets MVN_SETTINGS
 # to the arguments that it needs on this system.
 find_maven() {
-  local own="$TOOLS/maven"
+  local own="$TOOLS/maven-3.10"
   [[ -z "${MAVEN_IS_FOUND:-}" ]] || return 0
   [[ -n "${JDK:-}" ]] || find_jdk with-compiler
   MVN_SETTINGS=()
   if ! MVN="$(type -P mvn)" || ! is_recent_maven "$MVN"; then
     MVN="$own/bin/mvn"
     [[ -x "$MVN" ]] || install_tool "$own" bin/mvn download_maven \
-      || die "Maven could not be installed. Run the command again to retry, or install Maven 3.8.6 or newer.
+      || die "Maven could not be installed. Run the command again to retry, or install Maven 3.10 or newer.
 To download it from a mirror of Maven Central, declare that in ~/.m2/settings.xml, or set MVNW_REPOURL to its URL."
     [[ -z "${MVNW_REPOURL:-}" ]] || MVN_SETTINGS+=(-gs "$ROOT/.mvn/mirror-settings.xml")
   fi
@@ -164,20 +164,15 @@ To download it from a mirror of Maven Central, declare that in ~/.m2/settings.xm
   MAVEN_IS_FOUND=true
 }
 
-# is_recent_maven PROGRAM: whether it runs, and is release 3.8.6 or newer, as pom.xml requires.
+# is_recent_maven PROGRAM: whether it runs, and is release 3.10 or newer, as pom.xml requires.
 is_recent_maven() {
-  local version pattern='Apache Maven ([0-9]+)\.([0-9]+)\.([0-9]+)'
+  local version pattern='Apache Maven ([0-9]+)\.([0-9]+)'
   version="$(JAVA_HOME="$JDK" MAVEN_OPTS='-XX:TieredStopAtLevel=1' "$1" --version 2> /dev/null < /dev/null)" || return 1
-  [[ "$version" =~ $pattern ]] && ((BASH_REMATCH[1] * 1000000 + BASH_REMATCH[2] * 1000 + BASH_REMATCH[3] >= 3008006))
+  [[ "$version" =~ $pattern ]] && ((BASH_REMATCH[1] * 1000 + BASH_REMATCH[2] >= 3010))
 }
 
 download_maven() {
-  if find_conda; then
-    printf 'Maven 3.8.6 or newer was not found; installing it in target/tools with %s\n' "${CONDA##*/}"
-    ! conda_create "$1" --no-deps maven=3.9 || return 0
-    rm -rf "$1/tool"
-  fi
-  printf 'Maven 3.8.6 or newer was not found; installing it in target/tools with mvnw\n'
+  printf 'Maven 3.10 or newer was not found; installing it in target/tools with mvnw\n'
   (
     [[ -n "${MVNW_REPOURL:-}" ]] || export_settings_mirror || exit 1
     JAVA_HOME="$JDK" MAVEN_USER_HOME="$1" TMPDIR="$1" "$ROOT/mvnw" --version > /dev/null

@@ -29,27 +29,27 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-tools</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-streams</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-runtime</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-file</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.logging.log4j</groupId>

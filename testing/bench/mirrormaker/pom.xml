@@ -19,12 +19,12 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-mirror</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-runtime</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
     </dependency>
   </dependencies>
 

@@ -21,7 +21,7 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients-integration-tests</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
       <classifier>test</classifier>
       <exclusions>
         <exclusion>

@@ -20,103 +20,103 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients-integration-tests</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
       <classifier>test</classifier>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-test-common-runtime</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-test-common-internal-api</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
       <classifier>test</classifier>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
       <classifier>test</classifier>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-server-common</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
       <classifier>test</classifier>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-streams-integration-tests</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
       <classifier>test</classifier>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-streams</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-streams</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
       <classifier>test</classifier>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-runtime</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-runtime</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
       <classifier>test</classifier>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-mirror</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-mirror</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
       <classifier>test</classifier>
     </dependency>
     <!-- The tools that librdkafka's tests run from the shell. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-tools</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-tools</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
       <classifier>test</classifier>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-group-coordinator</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
       <classifier>test</classifier>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-server</artifactId>
-      <version>${kafka.complete.version}</version>
+      <version>${kafka.previous.version}</version>
       <classifier>test</classifier>
     </dependency>
     <!-- Some tests inspect client logs. -->

@@ -49,7 +49,7 @@ export function jsonTree(json, label, find, actions) {
     const buttons = h('span', {class: 'line-actions'}, actions(path, text));
     if (!hasMembers(text)) return treeItem(null, h('span', {}, head, colored(text, find, STRING_CHARS)), buttons);
     let size = 0;
-    for (const members = membersOf(text); !members.next().done; ) size++;
+    for (const members = membersOf(text); !members.next().done;) size++;
     const group = h('div', {role: 'group'});
     const unfold = open => {
       item.setAttribute('aria-expanded', open);

@@ -37,12 +37,20 @@ class ToolInstallationTest {
   private static final String CREATE =
       """
       echo "$*" >> "$TEST/calls"
-      mkdir -p "$5/lib/jvm/bin" "$5/bin" "$HOME/.conda"
+      mkdir -p "$5/lib/jvm/bin" "$HOME/.conda"
       echo "$5" > "$HOME/.conda/environments.txt"
       echo 'JAVA_VERSION="99.0.1"' > "$5/lib/jvm/release"
-      for program in lib/jvm/bin/java lib/jvm/bin/javac bin/mvn; do
+      for program in lib/jvm/bin/java lib/jvm/bin/javac; do
         printf '#!/bin/sh\\necho "$*"\\n' > "$5/$program" && chmod +x "$5/$program"
       done
+      """;
+
+  /** Installs a Maven that prints its arguments, as {@code mvnw} would install the real one. */
+  private static final String WRAPPER =
+      """
+      bin="$MAVEN_USER_HOME/wrapper/dists/maven/hash/bin"
+      mkdir -p "$bin"
+      printf '#!/bin/sh\\necho "$*"\\n' > "$bin/mvn" && chmod +x "$bin/mvn"
       """;
 
   private static final String FIND_JDK = "find_jdk with-compiler; echo \"found $JDK\"";
@@ -195,19 +203,20 @@ class ToolInstallationTest {
   @Test
   void installedMavenIsPreferredUnlessItIsTooOld() throws Exception {
     activateEnvironmentWithJdk();
-    program("bin/micromamba", CREATE);
+    program("check out/mvnw", WRAPPER);
 
     program("bin/mvn", "echo Apache Maven 3.10.0");
     assertThat(run(RUN_MAVEN).output()).contains("found " + directory.resolve("bin/mvn"));
-    program("bin/mvn", "echo Apache Maven 3.6.3");
+    program("bin/mvn", "echo Apache Maven 3.9.16");
     assertThat(run(RUN_MAVEN).output())
-        .contains("found " + checkout.resolve("target/tools/maven/bin/mvn"))
+        .contains("found " + checkout.resolve("target/tools/maven-3.10/bin/mvn"))
         .doesNotContain("maven.repo.local");
   }
 
   @Test
   void librariesStayInTheCheckoutIfTheHomeDirectoryIsNotWritable() throws Exception {
     program("bin/micromamba", CREATE);
+    program("check out/mvnw", WRAPPER);
     Files.delete(home);
 
     assertThat(run(RUN_MAVEN).output())
