@@ -56,6 +56,6 @@ final class DelayedTxnRequests {
     }
     byId.values().removeIf(Deque::isEmpty);
     count -= overdue.size();
-    return overdue;
+    return List.copyOf(overdue);
   }
 }
