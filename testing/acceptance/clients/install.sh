@@ -31,7 +31,7 @@ addon() {
   export CKJS_LINKING=dynamic
   # Build librdkafka first, because the addon's makefile would start an unlimited number of compilers.
   (cd "$directory/deps" && node ../util/configure && make -j2 -C librdkafka libs) &&
-    (cd "$directory" && node "$gyp" rebuild --nodedir=/usr)
+    (cd "$directory" && node "$gyp" rebuild --nodedir="$(node -p 'path.resolve(process.execPath, "../..")')")
 }
 
 install_for() {
@@ -40,7 +40,7 @@ install_for() {
     librdkafka) packages gcc librdkafka-dev && addon ;;
     confluent) addon ;;
     kafkajs) modules kafkajs kafkajs@2.2.4 kafkajs-snappy@1.1.0 lz4js@0.2.0 ;;
-    platformatic) modules platformatic @platformatic/kafka@2.12.1 ;;
+    platformatic) modules platformatic @platformatic/kafka@2.20.0 ;;
     python) packages python3-kafka python3-snappy python3-lz4 python3-zstandard ;;
     java) packages maven ;;
   esac

@@ -1,13 +1,6 @@
 // Checks @platformatic/kafka, a pure JavaScript client that uses the latest version of every request.
 import { assert, brokers, canKillBrokers, check, cluster, finish, names, numbers, pause, sameValues, until } from '../verdicts.mjs';
 
-// The client requires Node.js 22 or later; this polyfill lets it run on older versions.
-Promise.withResolvers ??= () => {
-  const self = {};
-  self.promise = new Promise((resolve, reject) => Object.assign(self, { resolve, reject }));
-  return self;
-};
-
 const { Admin, Producer, Consumer, CompressionAlgorithms, ConfigResourceTypes, FetchIsolationLevels, stringSerializers, stringDeserializers } =
   await import(`${process.env.CACHE}/platformatic/node_modules/@platformatic/kafka/dist/index.js`);
 
@@ -126,9 +119,7 @@ await check('admin: groups', async () => {
 });
 
 for (const codec of ['none', 'gzip', 'snappy', 'lz4', 'zstd']) {
-  // Node.js supports zstd since 22.15.
   if (!CompressionAlgorithms[codec.toUpperCase()] && codec !== 'none') continue;
-  if (codec === 'zstd' && !(await import('node:zlib')).zstdCompressSync) continue;
   await check(`producer: compression ${codec}`, async () => {
     const t = await topic(`codec-${codec}`);
     const p = newProducer({ compression: codec });
