@@ -28,8 +28,10 @@ final class TopicIdCheck {
             before
                 .topics()
                 .forEach((name, topic) -> {
-                  if (names.contains(name) && after.hasReplaced(name, topic.id())) {
-                    reasons.add("topic %s was created again".formatted(Messages.quoted(name)));
+                  if (names.contains(name) && !after.confirms(name, topic.id())) {
+                    reasons.add(
+                        "topic %s was deleted, created again or denied"
+                            .formatted(Messages.quoted(name)));
                   }
                 });
     return Async.all(

@@ -89,7 +89,7 @@ final class LinkedSource implements Source {
     topics.forEach((name, id) -> {
       SourceResult<SourceMetadata> same =
           after.flatMap(it ->
-              it.topics().containsKey(name) && !it.hasReplaced(name, id)
+              it.confirms(name, id)
                   ? after
                   : new SourceResult.Failed<>("the topic was deleted on the source"));
       results.computeIfPresent(name, (_, read) -> read.flatMap(value -> same.map(_ -> value)));

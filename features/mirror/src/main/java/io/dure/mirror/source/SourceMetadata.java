@@ -45,13 +45,16 @@ public record SourceMetadata(
   /** The leader of a partition. */
   public record Leader(Endpoint endpoint, int epoch) {}
 
-  /** Returns whether the name now belongs to a topic with another ID than the known one. */
-  public boolean hasReplaced(String name, TopicId known) {
+  /**
+   * Returns whether the name still belongs to the topic with this ID, as far as the source has IDs.
+   * A topic that is denied or absent may have been replaced.
+   */
+  public boolean confirms(String name, TopicId known) {
     Topic topic = topics.get(name);
     return topic != null
-        && !known.equals(TopicId.ZERO)
-        && !topic.id().equals(TopicId.ZERO)
-        && !topic.id().equals(known);
+        && (known.equals(TopicId.ZERO)
+            || topic.id().equals(TopicId.ZERO)
+            || topic.id().equals(known));
   }
 
   /**

@@ -23,6 +23,8 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how a mirror's coordinator copies topics, settings, group offsets and ACLs. */
 class FollowingTest {
@@ -174,6 +176,26 @@ class FollowingTest {
         .singleElement()
         .asString()
         .contains("created again", "--recopy");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void offsetsAreNotCopiedIfTheirTopicCannotBeIdentifiedAfterTheRead(boolean isDenied) {
+    node.loop.advance(100);
+    source.beforeRead =
+        () -> {
+          source.beforeRead = () -> {};
+          source.create("orders", 3, 3, 3);
+          source.commit("app", "orders", 1);
+          if (isDenied) {
+            source.denied.add("orders");
+          } else {
+            source.topics.remove("orders");
+          }
+        };
+    node.loop.advance(SLOW_MS);
+
+    assertThat(offset()).isEqualTo(7);
   }
 
   @Test
