@@ -4,7 +4,7 @@
 
 # The checks that concern style rather than bugs.
 readonly STYLE_CHECKS=(MissingSummary AnnotateFormatMethod DoNotCallSuggester AddressSelection ArrayRecordComponent
-  BoxingComparator StringSplitter LongDoubleConversion EnumOrdinal)
+  BoxingComparator StringSplitter LongDoubleConversion EnumOrdinal MixedMutabilityReturnType)
 readonly NULLAWAY='-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.dure -XepOpt:NullAway:JSpecifyMode=true'
 readonly PLUGIN_CLASSPATH="$ROOT/target/error-prone.classpath"
 
