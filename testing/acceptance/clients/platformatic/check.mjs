@@ -164,10 +164,10 @@ await check('transaction: committed records and offsets are visible', async () =
   const [group] = await admin.listConsumerGroupOffsets({ groups: [groupId], requireStable: true });
   assert.equal(group.topics[0].partitions[0].committedOffset, 7n);
   await leave(m);
-  // The client filters out only some aborted records, so count only the committed ones.
   const reader = await member(name('contents'), [to], {}, { isolationLevel: FetchIsolationLevels.READ_COMMITTED });
   await until('forty committed records', () => reader.read.filter((v) => v.startsWith('commit')).length === 40);
   await leave(reader);
+  assert.deepEqual(reader.read.filter((v) => v.startsWith('abort')), []);
 });
 
 for (const options of [{}, { groupProtocol: 'consumer' }]) {
