@@ -42,6 +42,5 @@ install_for() {
     kafkajs) modules kafkajs kafkajs@2.2.4 kafkajs-snappy@1.1.0 lz4js@0.2.0 ;;
     platformatic) modules platformatic @platformatic/kafka@2.20.0 ;;
     python) packages python3-kafka python3-snappy python3-lz4 python3-zstandard ;;
-    java) packages maven ;;
   esac
 }
