@@ -15,10 +15,12 @@ import io.dure.security.PermissionType;
 import io.dure.security.ResourceType;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -29,6 +31,9 @@ import org.apache.kafka.clients.admin.Admin;
  */
 final class AccessWarnings {
   private static final int MAX_SHOWN = 10;
+
+  /** Matches all users, the anonymous one, and the subject of a certificate. */
+  private static final Pattern NOT_A_LOGIN = Pattern.compile("User:(\\*|ANONYMOUS|.*=.*)");
 
   private final ClusterOptions cluster;
   private final Admin admin;
@@ -51,8 +56,46 @@ final class AccessWarnings {
       Optional<AclView> existing = AclView.find(admin);
       return existing.isEmpty()
           ? List.of()
-          : new AccessWarnings(cluster, admin).ofAcls(existing.get(), added, removed);
+          : new AccessWarnings(cluster, admin).ofNamedUsers(existing.get(), added, removed);
     }
+  }
+
+  /** Like {@link #ofAcls}, for a command whose users should already exist. */
+  List<String> ofNamedUsers(AclView existing, List<Acl> added, List<Acl> removed)
+      throws ExecutionException, InterruptedException {
+    return Stream.concat(
+            unknownUsers(existing, added).stream()
+                .map(it ->
+                    it
+                        + " has neither a password nor an ACL; unless a certificate or token has"
+                        + " this name, check its spelling"),
+            ofAcls(existing, added, removed).stream())
+        .toList();
+  }
+
+  /**
+   * Returns the users of new ACLs that may be misspelled, which would make a DENY ineffective. The
+   * brokers cannot list the names in certificates and tokens, so these users are not rejected.
+   */
+  private List<String> unknownUsers(AclView existing, List<Acl> added) throws InterruptedException {
+    List<String> candidates =
+        added.stream()
+            .map(Acl::principal)
+            .distinct()
+            .filter(it -> it.startsWith(AclSyntax.USER_TYPE) && !NOT_A_LOGIN.matcher(it).matches())
+            .filter(it -> existing.forPrincipal(it).rules().isEmpty())
+            .map(AclSyntax::user)
+            .toList();
+    if (candidates.isEmpty()) {
+      return List.of();
+    }
+    Set<String> withPassword =
+        OptionalDetails.await(admin.describeUserScramCredentials().all())
+            .map(Map::keySet)
+            .orElse(Set.of());
+    return withPassword.isEmpty()
+        ? List.of()
+        : candidates.stream().filter(it -> !withPassword.contains(it)).toList();
   }
 
   /** Returns the warnings for a change of ACLs. An ACL that is in both lists stays. */

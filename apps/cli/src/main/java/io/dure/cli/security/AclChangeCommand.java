@@ -53,7 +53,8 @@ final class AclChangeCommand {
         List<Acl> before = AclView.all(admin).rules();
         if (!consequences.confirm(
             cluster,
-            new AccessWarnings(cluster, admin).ofAcls(new AclView(before), requested, List.of()))) {
+            new AccessWarnings(cluster, admin)
+                .ofNamedUsers(new AclView(before), requested, List.of()))) {
           return 0;
         }
         List<Acl> added = add(admin, requested, before);

@@ -128,6 +128,22 @@ class ConsequencesIT {
   }
 
   @Test
+  void misspelledUserIsNamed() throws Exception {
+    admin("team create ads");
+    admin("user create carol");
+    admin("acl add token-user --read ads.views");
+
+    String unknown = "carl has neither a password nor an ACL";
+    assertThat(declined("acl add carl --deny --read ads.views")).contains(unknown);
+    assertThat(dryRun("team add ads carl --role owner")).contains(unknown);
+    assertThat(dryRun("team share ads carl --read ads.views")).contains(unknown);
+    for (String user : List.of("carol", "token-user", "CN=app", "ANONYMOUS", "*")) {
+      assertThat(dryRun("acl add " + user + " --write ads.views")).doesNotContain("warning");
+    }
+    assertThat(dryRun("user create carl --read ads.views")).doesNotContain("warning");
+  }
+
+  @Test
   void lossesOfRecordsAndOrderAreNamed() throws Exception {
     admin("topic create rows -c retention.ms=1h");
     admin("topic create prices -c cleanup.policy=compact");
