@@ -1,5 +1,6 @@
 package io.dure.bench;
 
+import io.dure.test.FreePorts;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -7,18 +8,22 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Measures the commands and the console's pages on one secure broker, with 20 topics and a thousand
- * records, and with 2,000 topics and two million records. It reports no elapsed times, so it
- * tolerates other work on the machine; {@link UserCosts} defines the figures.
+ * Measures the commands and the console's pages with 20 topics and a thousand records, and with
+ * 2,000 topics and two million records. Most run on one secure broker with a backup, which is then
+ * restored and mirrored to other brokers. {@link SizesSteps} lists them, and {@link UserCosts}
+ * defines the figures.
  */
 @Command(
     name = "sizes",
@@ -26,8 +31,6 @@ import picocli.CommandLine.Option;
     showDefaultValues = true,
     description = "Measures commands and console pages with few and many topics and records.")
 final class Sizes implements Callable<Integer> {
-  private static final int PARTITIONS = 6;
-
   enum Size {
     LARGE(2_000, 2_000_000),
     SMALL(20, 1_000);
@@ -40,59 +43,6 @@ final class Sizes implements Callable<Integer> {
       this.records = records;
     }
   }
-
-  /** The other commands depend on these, so they always run. */
-  private static final String SETUP =
-"""
-apply topics.yaml
-topic create linked copy -p %d
-produce linked --key-separator ' ' < records
-group reset app --topic linked --create --to earliest
-group reset wide --topic $(paste -sd, names) --create --to earliest
-queue create jobs --topic linked
-"""
-          .formatted(PARTITIONS);
-
-  private static final String COMMANDS =
-"""
-topic list
-consume linked -e > /dev/null
-consume linked -e -o json > /dev/null
-consume linked -e --key k7
-consume linked -e --grep absent
-consume linked -e --field id=7
-consume linked -e --where 'value.id == 7'
-consume linked -e --group all > /dev/null
-consume linked -p 0 -e -o json > replay
-produce copy --input json < replay
-produce linked -k k7 -m again
-group describe wide
-group export wide > wide.csv
-group reset wide --from-file wide.csv
-group reset wide --undo
-group delete wide
-export > /dev/null
-plan topics.yaml
-doctor --bundle bundle.zip
-config set topic linked retention.ms=30d
-topic add-partitions copy --to 12
-user create ann --read linked
-acl list
-team create web
-team list
-schema list
-topic delete copy
-topic restore copy
-topic delete --regex 'tmp-.*' --purge --yes
-""";
-
-  private static final String SEARCHES =
-"""
-api/records?topic=linked&from=earliest&key=absent
-api/records?topic=linked&from=earliest&field=id%3D7
-api/records?topic=linked&from=earliest&where=value.id%3D%3D7
-api/group?group=wide api/topics?sort=bytes api/security/acls api/security/teams
-""";
 
   @Option(names = "--sizes", split = ",", description = "The sizes: ${COMPLETION-CANDIDATES}.")
   List<Size> sizes = List.of(Size.values());
@@ -107,7 +57,7 @@ api/group?group=wide api/topics?sort=bytes api/security/acls api/security/teams
   Path dir = Path.of(System.getProperty("java.io.tmpdir"));
 
   @Option(names = "--timeout", description = "Time limit of the run in seconds.")
-  int timeout = 1_800;
+  int timeout = 3_600;
 
   private final Turns turns = new Turns(1, Optional.empty());
   private int failures;
@@ -116,46 +66,112 @@ api/group?group=wide api/topics?sort=bytes api/security/acls api/security/teams
   public Integer call() throws Exception {
     Turns.limit(timeout);
     for (Size size : sizes) {
-      try (var cluster = new Cluster(Cluster.System.DURE, 1, dir, false, Optional.empty(), tree)) {
-        Runtime.getRuntime().addShutdownHook(new Thread(cluster::abandon));
-        writeInput(cluster.directory(), size);
-        cluster.with("--secure").startAll();
-        cluster.process(1).awaitReady(Duration.ofMinutes(2));
-        measure(new Subject(size.topics + " topics", cluster), size);
+      try (Cluster cluster = newCluster(1)) {
+        measure(cluster, size);
       }
     }
     turns.print();
     return Math.min(failures, 1);
   }
 
-  private void measure(Subject subject, Size size) throws Exception {
-    var costs = new UserCosts(subject.cluster(), Path.of(tree, "dure"));
-    long timeMs = Instant.now().toEpochMilli();
-    for (String command : SETUP.lines().toList()) {
-      turns.record(command, subject, 0, costs.ofCommand(command));
+  private Cluster newCluster(int nodes) throws IOException {
+    var cluster = new Cluster(Cluster.System.DURE, nodes, dir, false, Optional.empty(), tree);
+    Runtime.getRuntime().addShutdownHook(new Thread(cluster::abandon));
+    return cluster;
+  }
+
+  private UserCosts start(Cluster cluster) throws IOException {
+    cluster.startAll();
+    for (int node = 1; node <= cluster.nodes(); node++) {
+      cluster.process(node).awaitReady(Duration.ofMinutes(2));
     }
-    // The last commands delete what the pages show.
-    List<String> views =
-        Stream.of(
-                Stream.of((ReadOnlyViews.PAGES + SEARCHES).strip().split("\\s+")),
-                ReadOnlyViews.COMMANDS.lines(),
-                COMMANDS.lines())
-            .flatMap(it -> it)
-            .filter(only.asPredicate())
-            .toList();
-    for (String view : views) {
-      String text = ReadOnlyViews.fill(view, size.records / PARTITIONS / 2, timeMs);
-      try {
-        boolean isPage = view.matches("(api|health)/.*|metrics");
-        turns.record(view, subject, 0, isPage ? costs.ofPage(text) : costs.ofCommand(text));
-      } catch (IOException e) {
-        failures++;
-        System.out.println("  " + e.getMessage());
+    return new UserCosts(cluster, Path.of(tree, "dure"));
+  }
+
+  private void measure(Cluster cluster, Size size) throws Exception {
+    Path directory = cluster.directory().toAbsolutePath();
+    String backupUrl = "file://" + directory.resolve("backup");
+    String source =
+        "--from %s --source-config %s"
+            .formatted(cluster.bootstrap(), directory.resolve(UserCosts.CLIENT_FILE));
+    writeInput(directory, size);
+    cluster.with("--secure", "--registry", "127.0.0.1:" + FreePorts.next());
+    UserCosts costs = start(cluster.withSetting("backup.url=" + backupUrl));
+    long timeMs = Instant.now().toEpochMilli();
+    var run =
+        new Run(
+            new Subject(size.topics + " topics", cluster),
+            step ->
+                ReadOnlyViews.fill(step, size.records / SizesSteps.PARTITIONS / 2, timeMs)
+                    .replace("{backup}", "--from " + backupUrl)
+                    .replace("{source}", source));
+    for (String step : SizesSteps.SETUP.lines().toList()) {
+      run.measure(costs, step);
+    }
+    run.selected(costs, ReadOnlyViews.PAGES.strip().replaceAll("\\s+", "\n"), SizesSteps.PAGES);
+    run.selected(costs, ReadOnlyViews.COMMANDS, SizesSteps.RECORDS, SizesSteps.ADMINISTRATION);
+    run.selected(costs, SizesSteps.SECURITY, SizesSteps.BACKUP);
+    if (isSelected(SizesSteps.RESTORE)) {
+      try (Cluster empty = newCluster(1)) {
+        run.selected(start(empty), SizesSteps.RESTORE);
       }
+    }
+    if (isSelected(SizesSteps.MIRROR + SizesSteps.BROKERS)) {
+      try (Cluster target = newCluster(3)) {
+        measureOnThreeBrokers(target, run);
+      }
+    }
+    run.selected(costs, SizesSteps.DELETIONS);
+  }
+
+  private void measureOnThreeBrokers(Cluster cluster, Run run) throws Exception {
+    UserCosts costs = start(cluster);
+    run.selected(costs, SizesSteps.MIRROR);
+    try (var producer = cluster.clients().producer(Map.of("transactional.id", "open"))) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>("linked", new byte[1])).get();
+      cluster.process(cluster.join()).awaitReady(Duration.ofMinutes(2));
+      run.selected(costs, SizesSteps.BROKERS);
     }
   }
 
-  /** Writes the names of the topics, a resource file with them, and records of about 150 bytes. */
+  private boolean isSelected(String steps) {
+    return steps.lines().anyMatch(only.asPredicate());
+  }
+
+  /** Measures the steps of one size. */
+  private final class Run {
+    private final Subject subject;
+    private final UnaryOperator<String> placeholders;
+
+    Run(Subject subject, UnaryOperator<String> placeholders) {
+      this.subject = subject;
+      this.placeholders = placeholders;
+    }
+
+    /** Measures the steps that {@code --only} selects, and continues after a failure. */
+    void selected(UserCosts costs, String... lists) throws Exception {
+      for (String step : Stream.of(lists).flatMap(String::lines).toList()) {
+        try {
+          if (isSelected(step)) {
+            measure(costs, step);
+          }
+        } catch (IOException e) {
+          failures++;
+          System.out.println("  " + e.getMessage());
+        }
+      }
+    }
+
+    void measure(UserCosts costs, String step) throws Exception {
+      String text = placeholders.apply(step);
+      boolean isPage = step.matches("(api|health)/.*|metrics");
+      turns.record(step, subject, 0, isPage ? costs.ofPage(text) : costs.ofCommand(text));
+    }
+  }
+
+  /** Writes the names of the topics, their resource file, a schema, and records of 150 bytes. */
   private static void writeInput(Path directory, Size size) throws IOException {
     List<String> names = IntStream.range(0, size.topics).mapToObj(it -> "tmp-" + it).toList();
     Files.write(directory.resolve("names"), names);
@@ -163,6 +179,7 @@ api/group?group=wide api/topics?sort=bytes api/security/acls api/security/teams
         directory.resolve("topics.yaml"),
         Stream.concat(Stream.of("topics:"), names.stream().map("  %s: {partitions: 1}"::formatted))
             .toList());
+    Files.writeString(directory.resolve("order.avsc"), "\"string\"");
     String note = "leave it at the door ".repeat(4);
     try (BufferedWriter out = Files.newBufferedWriter(directory.resolve("records"))) {
       for (int i = 0; i < size.records; i++) {

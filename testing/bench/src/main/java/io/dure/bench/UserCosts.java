@@ -31,36 +31,47 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Runs a command or loads a console page as the admin of one secure broker, and returns its cost.
- * The broker's CPU time includes its background work. A command's logins and requests come from the
- * broker's table of clients.
+ * Runs a command or loads a console page, as the admin if the cluster is secure, and returns its
+ * cost. The brokers' CPU time includes their background work. A command's logins and requests come
+ * from the brokers' table of clients. Only the elapsed time requires an idle machine.
  */
 final class UserCosts {
+  static final String CLIENT_FILE = "node-1/client/admin.properties";
+
   private static final Pattern REST_OF_SEARCH = Pattern.compile("\"rest\":\"([^\"]+)\"");
 
   private final Cluster cluster;
   private final String connected;
   private final Path launcher;
   private final DureAdmin observer;
-  private final String authorization;
+  private final Optional<String> authorization;
   private final HttpClient http = HttpClient.newHttpClient();
 
   UserCosts(Cluster cluster, Path launcher) throws IOException {
     this.cluster = cluster;
     this.launcher = launcher.toAbsolutePath();
-    String clientFile = "node-1/client/admin.properties";
-    connected = " --command-config " + clientFile + " -b " + cluster.bootstrap();
-    var properties = new Properties();
-    try (Reader in = Files.newBufferedReader(cluster.directory().resolve(clientFile))) {
-      properties.load(in);
-    }
+    Path clientFile = cluster.directory().resolve(CLIENT_FILE);
     Map<String, String> settings = new HashMap<>();
-    properties.forEach((key, value) -> settings.put(key.toString(), value.toString()));
+    if (Files.exists(clientFile)) {
+      var properties = new Properties();
+      try (Reader in = Files.newBufferedReader(clientFile)) {
+        properties.load(in);
+      }
+      properties.forEach((key, value) -> settings.put(key.toString(), value.toString()));
+    }
+    connected =
+        (settings.isEmpty() ? "" : " --command-config " + CLIENT_FILE)
+            + " -b "
+            + cluster.bootstrap();
+    authorization = Optional.ofNullable(settings.get(JaasEntry.KEY)).map(UserCosts::basicLogin);
+    settings.put("bootstrap.servers", cluster.bootstrap());
     settings.put("client.id", "observer");
     observer = DureAdmin.of(settings, 60_000);
-    JaasEntry login = JaasEntry.parse(properties.getProperty(JaasEntry.KEY)).orElseThrow();
-    String credentials = "admin:" + login.options().get("password");
-    authorization = "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8));
+  }
+
+  private static String basicLogin(String jaas) {
+    String credentials = "admin:" + JaasEntry.parse(jaas).orElseThrow().options().get("password");
+    return "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8));
   }
 
   /** Runs the arguments of {@code dure} with a shell, in the cluster's directory. */
@@ -75,11 +86,13 @@ final class UserCosts {
     List<ClientStatus> before = commandClients();
     double commandSeconds = ProcStat.exitedChildrenCpuSeconds();
     double brokerSeconds = ProcStat.cpuSeconds(cluster.pids());
+    long startNs = System.nanoTime();
     if (builder.start().waitFor() != 0) {
       throw new IOException(arguments + " failed:\n" + Files.readString(log));
     }
     Figures figures =
         new Figures()
+            .put("elapsed s", (System.nanoTime() - startNs) / 1e9)
             .put("command CPU s", ProcStat.exitedChildrenCpuSeconds() - commandSeconds)
             .put("broker CPU s", ProcStat.cpuSeconds(cluster.pids()) - brokerSeconds);
     List<ClientStatus> after = commandClients();
@@ -106,6 +119,7 @@ final class UserCosts {
   /** Loads a page, and continues a search from the earliest record until it is complete. */
   Figures ofPage(String page) throws IOException, InterruptedException {
     double brokerSeconds = ProcStat.cpuSeconds(cluster.pids());
+    long startNs = System.nanoTime();
     int requests = 0;
     double chars = 0;
     for (Optional<String> next = Optional.of(page); next.isPresent(); requests++) {
@@ -118,6 +132,7 @@ final class UserCosts {
               : Optional.empty();
     }
     return new Figures()
+        .put("elapsed s", (System.nanoTime() - startNs) / 1e9)
         .put("broker CPU s", ProcStat.cpuSeconds(cluster.pids()) - brokerSeconds)
         .put("requests", requests)
         .put("KiB", chars / 1024);
@@ -125,8 +140,8 @@ final class UserCosts {
 
   private String get(String page) throws IOException, InterruptedException {
     var request =
-        HttpRequest.newBuilder(URI.create("http://" + cluster.secondAddress(1) + "/" + page))
-            .header("Authorization", authorization);
+        HttpRequest.newBuilder(URI.create("http://" + cluster.secondAddress(1) + "/" + page));
+    authorization.ifPresent(login -> request.header("Authorization", login));
     HttpResponse<String> response =
         http.send(request.build(), HttpResponse.BodyHandlers.ofString());
     if (response.statusCode() != HttpURLConnection.HTTP_OK) {
