@@ -73,12 +73,12 @@ public class ReleasedDataIT {
 
   @Test
   void dataOfPreviousReleaseIsReadable() throws Exception {
-    checkWithBackup("3747d6d5", 3);
+    checkWithBackup("75399090", 4);
   }
 
   @ParameterizedTest
   @Tag("soak")
-  @CsvSource({"3d4232ef, 1", "160e4817, 2"})
+  @CsvSource({"3d4232ef, 1", "160e4817, 2", "3747d6d5, 3"})
   void dataOfEarlierReleaseWithBackupsIsReadable(String release, int level) throws Exception {
     checkWithBackup(release, level);
   }
@@ -118,6 +118,9 @@ public class ReleasedDataIT {
     String address = "127.0.0.1:" + port;
     List<String> options = new ArrayList<>(withoutExpiration());
     options.addAll(TieredSampleData.OPTIONS);
+    if (level >= 4) {
+      options.addAll(TeamSampleData.OPTIONS);
+    }
     // At a new address, the backup waits until its last claim is two intervals old.
     options.addAll(List.of("-c", "backup.interval.ms=1000"));
     BrokerFork broker = BrokerFork.start(List.of(), "data", port, directory, options);
@@ -129,6 +132,9 @@ public class ReleasedDataIT {
       }
       if (level >= 3) {
         MeasuredSampleData.check(address);
+      }
+      if (level >= 4) {
+        TeamSampleData.check(address);
       }
       TieredSampleData.check(address);
       assertThat(broker.stop()).isZero();

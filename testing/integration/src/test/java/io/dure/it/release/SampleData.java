@@ -56,7 +56,9 @@ final class SampleData {
     String address = "127.0.0.1:" + args[1];
     String sourceAddress = "127.0.0.1:" + (Integer.parseInt(args[1]) + 1);
     TieredSampleData.link(Files.createDirectory(directory.resolve("store")));
-    Process broker = start(args[0], address, directory.resolve("data"), TieredSampleData.OPTIONS);
+    List<String> options = new ArrayList<>(TieredSampleData.OPTIONS);
+    options.addAll(TeamSampleData.OPTIONS);
+    Process broker = start(args[0], address, directory.resolve("data"), options);
     Process source =
         start(args[0], sourceAddress, directory.resolve("source"), TieredSampleData.OPTIONS);
     try {
@@ -64,6 +66,7 @@ final class SampleData {
       FeatureSampleData.store(address, sourceAddress);
       TieredSampleData.store(address);
       MeasuredSampleData.store(address);
+      TeamSampleData.store(address);
       RestoredSampleData.store(address, sourceAddress);
       NewerSampleData.store(address);
     } finally {
