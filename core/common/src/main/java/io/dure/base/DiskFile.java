@@ -22,6 +22,12 @@ public interface DiskFile extends AutoCloseable {
     /** Like {@link DiskFile#write}, but may bypass the page cache. */
     void write(long position, List<ByteBuffer> blocks);
 
+    /**
+     * Tries to allocate the blocks of a range, without changing the size or content of the file.
+     * Shrinking the file releases the blocks after its end.
+     */
+    default void allocate(long position, long count) {}
+
     @Override
     default void close() {}
   }

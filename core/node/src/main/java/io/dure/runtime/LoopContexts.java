@@ -12,7 +12,6 @@ import io.dure.runtime.durability.DurabilityContext;
 import io.dure.runtime.durability.Journal;
 import io.dure.runtime.durability.JournaledLogs;
 import io.dure.runtime.durability.RecoveryBacklog;
-import io.dure.runtime.durability.SkipBudget;
 import io.dure.runtime.durability.WriteBacklog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.ReplicationThrottle;
@@ -46,7 +45,6 @@ final class LoopContexts {
   private final ReplicaStates states;
   private final Journal journal;
   private final FileReaper reaper;
-  private final SkipBudget skipBudget = new SkipBudget();
   private final WriteBacklog produced;
   private final WriteBacklog replicated;
   private final List<LoopContext> contexts = new ArrayList<>();
@@ -160,10 +158,10 @@ final class LoopContexts {
         states,
         journal,
         new JournalLimits(settings.journal().minAppends(), settings.journal().entryBytes()),
-        skipBudget,
         produced,
         replicated,
-        new JournaledLogs(loop, clock::nowMs, journal::filledFiles, tails::ownBytes),
+        new JournaledLogs(
+            loop, environment.flushes(), clock::nowMs, journal::filledFiles, tails::ownBytes),
         new DeferredFlushes(clock::nowMs, MEMORY_FLUSHES_PER_TICK, () -> {}),
         new RecoveryBacklog(settings.recoveryBacklogBytes() / environment.loops().size()),
         tails,

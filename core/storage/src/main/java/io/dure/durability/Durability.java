@@ -144,6 +144,11 @@ public final class Durability {
     return schedule.isDeferred();
   }
 
+  /** Returns the size of the appends that the end of this turn may pass to the journal. */
+  public int waitingBytes() {
+    return backlog.isPresent() ? backlog.get().pendingBytes() : 0;
+  }
+
   /** Returns the end offset that is stored outside the log's directory; see {@link StoredEnd}. */
   public long storedEnd() {
     return stored.end();
@@ -179,7 +184,6 @@ public final class Durability {
       mode = new Mode.Marking();
       emit(new DurabilityEffect.WriteMark(policy));
     }
-    backlog.ifPresent(it -> it.bypassFrom(conditions.skipBytes()));
     boolean early = mayAcknowledgeEarly(conditions);
     if (!early) {
       schedule.expedite();

@@ -12,11 +12,10 @@ public sealed interface DurabilityEvent {
    * The state of other components that decides whether records may be acknowledged early.
    *
    * @param joined whether the replica has durably joined its epoch
-   * @param journalOpen whether the journal accepts entries
+   * @param journalOpen whether the journal accepts the waiting appends
    * @param newestFile the number of the journal's newest file
-   * @param skipBytes the waiting bytes from which a flush of the log is cheaper than the journal
    */
-  record Conditions(boolean joined, boolean journalOpen, int newestFile, int skipBytes) {}
+  record Conditions(boolean joined, boolean journalOpen, int newestFile) {}
 
   // ---- the log ----
 

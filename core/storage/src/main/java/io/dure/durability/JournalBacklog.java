@@ -55,11 +55,8 @@ final class JournalBacklog {
     }
   }
 
-  /** Leaves the pending appends to a flush of the log if they have at least {@code bytes}. */
-  void bypassFrom(int bytes) {
-    if (pendingBytes >= bytes) {
-      dropPending();
-    }
+  int pendingBytes() {
+    return pendingBytes;
   }
 
   /** Leaves everything before {@code end}, and all pending appends, to a flush of the log. */

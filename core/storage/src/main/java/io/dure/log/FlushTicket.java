@@ -3,6 +3,7 @@ package io.dure.log;
 import io.dure.base.Disk;
 import io.dure.base.DiskFile;
 import io.dure.log.recovery.EpochFile;
+import io.dure.log.segment.BufferedTail;
 import io.dure.log.segment.RecoveryPoint;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +12,7 @@ import java.util.Optional;
  * A single flush of a log: the files to flush, and the offset up to which the log is durable
  * afterward. Created on the log's event loop by {@link PartitionLog#beginFlush}. {@link #run}
  * blocks and may run on another thread; the event loop then passes the ticket to {@link
- * PartitionLog#flushed}. Immutable.
+ * PartitionLog#flushed}. Used by one thread at a time.
  */
 public final class FlushTicket {
   private final Scope scope;
@@ -19,6 +20,7 @@ public final class FlushTicket {
   private final long end;
   private final Optional<RecoveryPoint> checkpoint;
   private final Optional<byte[]> producers;
+  private boolean isWritten;
 
   /**
    * The files and directories to flush.
@@ -61,13 +63,33 @@ public final class FlushTicket {
   }
 
   /**
+   * Performs the first half of {@link #run} ahead of it: writes the appends that exist only in this
+   * process, without making them durable. This call blocks.
+   */
+  public void write() {
+    if (!isWritten) {
+      for (DiskFile file : scope.files()) {
+        if (file instanceof BufferedTail tail) {
+          tail.writeAppends();
+        }
+      }
+      isWritten = true;
+    }
+  }
+
+  /**
    * Blocks until all data that the log contained when the ticket was created is durable. A failed
    * flush must not be retried.
    */
   public void run() {
+    write();
     scope.epochFile().ifPresent(EpochFile::flush);
     for (DiskFile file : scope.files()) {
-      file.flush();
+      if (file instanceof BufferedTail tail) {
+        tail.flushWritten();
+      } else {
+        file.flush();
+      }
     }
     for (String path : scope.paths()) {
       scope.disk().openExisting(path).ifPresent(FlushTicket::flushAndClose);

@@ -31,11 +31,10 @@ import org.junit.jupiter.api.Test;
  */
 class DurabilityTest {
   private static final long MARK = 7;
-  private static final int SKIP_BYTES = 700;
 
   private JournalLimits limits = new JournalLimits(1, 1_000);
   private Durability core;
-  private Conditions conditions = new Conditions(true, true, 1, SKIP_BYTES);
+  private Conditions conditions = new Conditions(true, true, 1);
   private long end;
   private long generation;
 
@@ -173,16 +172,6 @@ class DurabilityTest {
   }
 
   @Test
-  void onlyALargeRoundSkipsTheJournal() {
-    openEarly(Policy.JOURNAL);
-
-    assertThat(append(SKIP_BYTES)).containsExactly(new Flush());
-    flushed();
-    assertThat(append(SKIP_BYTES / 2)).hasAtLeastOneElementOfType(WriteJournal.class);
-    assertThat(append(SKIP_BYTES / 2)).hasAtLeastOneElementOfType(WriteJournal.class);
-  }
-
-  @Test
   void journalIsNotUsedAfterGap() {
     openEarly(Policy.JOURNAL);
 
@@ -194,7 +183,7 @@ class DurabilityTest {
   void appendWhileTheJournalHasNoRoomIsFlushedAndTheEntryBeforeItIsReleased() {
     openEarly(Policy.JOURNAL);
     append();
-    conditions = new Conditions(true, false, 1, SKIP_BYTES);
+    conditions = new Conditions(true, false, 1);
 
     assertThat(append()).containsExactly(new Flush());
     assertThat(journaled(end - 1)).isEmpty();
@@ -271,7 +260,7 @@ class DurabilityTest {
   @Test
   void nothingIsAcknowledgedEarlyBeforeEpochIsJoined() {
     openEarly(Policy.MEMORY);
-    conditions = new Conditions(false, true, 1, SKIP_BYTES);
+    conditions = new Conditions(false, true, 1);
 
     assertThat(append()).containsExactly(new Flush());
   }

@@ -24,7 +24,6 @@ public record DurabilityContext(
     ReplicaStates states,
     Journal journal,
     JournalLimits journalLimits,
-    SkipBudget skipBudget,
     WriteBacklog produced,
     WriteBacklog replicated,
     JournaledLogs journaledLogs,

@@ -1,6 +1,5 @@
 package io.dure.runtime.durability;
 
-import io.dure.base.Clock;
 import io.dure.base.DiskException;
 import io.dure.base.PartitionId;
 import io.dure.durability.Durability;
@@ -26,7 +25,8 @@ import java.util.stream.Stream;
  * to the log, the mark, the journal and the stored end offset. Accessed only from the log's event
  * loop; disk I/O runs on the flush threads.
  */
-public final class DurabilityHost implements DeferredFlushes.Log, RecoveryBacklog.Log {
+public final class DurabilityHost
+    implements DeferredFlushes.Log, RecoveryBacklog.Log, WriteRounds.Log {
 
   /** The replica that owns the log. */
   public interface Owner {
@@ -182,13 +182,10 @@ public final class DurabilityHost implements DeferredFlushes.Log, RecoveryBacklo
     on(new DurabilityEvent.StoreEndRequested(owner.highWatermark()));
   }
 
-  private DurabilityEvent.Conditions conditions(boolean journalHasRoom) {
+  private DurabilityEvent.Conditions conditions(boolean mayUseJournal) {
     Journal journal = context.journal();
     return new DurabilityEvent.Conditions(
-        owner.hasJoined(),
-        journal.isOpen() && journalHasRoom,
-        journal.newest(),
-        context.skipBudget().skipBytes(context.clock().nowMs()));
+        owner.hasJoined(), journal.isOpen() && mayUseJournal, journal.newest());
   }
 
   /**
@@ -287,13 +284,21 @@ public final class DurabilityHost implements DeferredFlushes.Log, RecoveryBacklo
 
   /** Quiet logs, elections and the metadata do not wait for a round. */
   private void awaitTurnEnd() {
-    Runnable ended =
-        () -> on(new DurabilityEvent.TurnEnded(conditions(context.journal().hasRoom())));
     if (isCached && owner.hasJoined()) {
-      context.journaledLogs().rounds().add(ended);
+      context.journaledLogs().rounds().add(this);
     } else {
-      context.loop().atTurnEnd(ended);
+      context.loop().atTurnEnd(() -> beginWrite(false));
     }
+  }
+
+  @Override
+  public int waitingBytes() {
+    return core.waitingBytes();
+  }
+
+  @Override
+  public void beginWrite(boolean skipsJournal) {
+    on(new DurabilityEvent.TurnEnded(conditions(!skipsJournal && context.journal().hasRoom())));
   }
 
   private boolean isRead() {
@@ -314,7 +319,7 @@ public final class DurabilityHost implements DeferredFlushes.Log, RecoveryBacklo
   private void beginFlush() {
     leaveQueues();
     FlushTicket ticket = log.beginFlush();
-    var task = new LogFileTask(isCached ? budgeted(ticket) : ticket::run, DiskException::isFull);
+    var task = new LogFileTask(ticket::run, DiskException::isFull);
     Runnable written = context.journaledLogs().rounds().onWrite();
     long position = backlog.countAppended();
     Runnable end =
@@ -328,17 +333,12 @@ public final class DurabilityHost implements DeferredFlushes.Log, RecoveryBacklo
     // Retention can make the recovery points of all logs due at once, and each writes several
     // files.
     boolean isPaced = log.isRecoveryPointDue() && !id.equals(PartitionId.METADATA);
-    submit(task, isPaced ? () -> context.loop().runPaced(end) : end);
-  }
-
-  private Runnable budgeted(FlushTicket ticket) {
-    Clock clock = context.clock();
-    context.skipBudget().onFlushStarted(clock.nowMs());
-    return () -> {
-      long startedMs = clock.nowMs();
-      ticket.run();
-      context.skipBudget().onFlushed(clock.nowMs() - startedMs);
-    };
+    Runnable finish = isPaced ? () -> context.loop().runPaced(end) : end;
+    if (isCached) {
+      context.journaledLogs().rounds().flush(() -> task.prepare(ticket::write), task, finish);
+    } else {
+      submit(task, finish);
+    }
   }
 
   private void leaveQueues() {

@@ -1,5 +1,6 @@
 package io.dure.runtime.durability;
 
+import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.loop.Loop;
 import java.util.function.DoubleSupplier;
 import java.util.function.IntSupplier;
@@ -33,10 +34,14 @@ public final class JournaledLogs {
    *     this many bytes are appended, so about half of it is used
    */
   public JournaledLogs(
-      Loop loop, LongSupplier nowMs, DoubleSupplier filledFiles, IntSupplier cacheBytes) {
+      Loop loop,
+      FlushQueue flushes,
+      LongSupplier nowMs,
+      DoubleSupplier filledFiles,
+      IntSupplier cacheBytes) {
     this.filledFiles = filledFiles;
     this.cacheBytes = cacheBytes;
-    this.rounds = new WriteRounds(loop, nowMs, this::isLate);
+    this.rounds = new WriteRounds(loop, flushes, nowMs, this::isLate);
     this.queue = new DeferredFlushes(nowMs, 1, rounds::resume);
   }
 

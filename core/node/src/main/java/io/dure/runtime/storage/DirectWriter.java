@@ -40,6 +40,11 @@ final class DirectWriter implements DiskFile.BlockWriter {
     file.write(position + done, sources);
   }
 
+  @Override
+  public void allocate(long position, long count) {
+    LinuxCalls.IF_SUPPORTED.ifPresent(calls -> calls.allocate(path, position, count));
+  }
+
   private boolean isWhole(ByteBuffer source) {
     return source.isDirect()
         && source.remaining() % blockBytes == 0

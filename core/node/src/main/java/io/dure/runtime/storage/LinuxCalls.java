@@ -24,6 +24,8 @@ import java.util.Set;
  */
 final class LinuxCalls {
   private static final int O_RDONLY = 0;
+  private static final int O_WRONLY = 1;
+  private static final int FALLOC_FL_KEEP_SIZE = 1;
   private static final int O_CLOEXEC = 0x80000;
   private static final int PROT_READ_WRITE = 3;
   private static final int MAP_PRIVATE_ANONYMOUS = 0x22;
@@ -41,6 +43,8 @@ final class LinuxCalls {
       link("open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT));
   private final MethodHandle close = link("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
   private final MethodHandle syncfs = link("syncfs", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
+  private final MethodHandle fallocate =
+      link("fallocate", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG));
   private final MethodHandle mmap =
       link(
           "mmap",
@@ -102,6 +106,15 @@ final class LinuxCalls {
     long result = call(syncfs, descriptor);
     call(close, descriptor);
     return result == 0;
+  }
+
+  /** Allocates the blocks of a range, if the file system can. The file keeps its size. */
+  void allocate(Path file, long position, long count) {
+    int descriptor = open(file, O_WRONLY);
+    if (descriptor >= 0) {
+      call(fallocate, descriptor, FALLOC_FL_KEEP_SIZE, position, count);
+      call(close, descriptor);
+    }
   }
 
   private int open(Path path, int flags) {

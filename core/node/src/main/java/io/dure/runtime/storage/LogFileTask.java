@@ -29,8 +29,15 @@ public final class LogFileTask implements Runnable {
 
   @Override
   public void run() {
+    if (failure.isEmpty()) {
+      prepare(work);
+    }
+  }
+
+  /** Runs a step that precedes the task. If it fails, the task has failed and does not run. */
+  public void prepare(Runnable step) {
     try {
-      work.run();
+      step.run();
     } catch (DiskException e) {
       if (stopsNode.test(e)) {
         throw e;

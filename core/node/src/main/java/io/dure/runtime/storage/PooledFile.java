@@ -130,6 +130,11 @@ final class PooledFile implements DiskFile {
       }
 
       @Override
+      public void allocate(long position, long count) {
+        writer.allocate(position, count);
+      }
+
+      @Override
       public void close() {
         writer.close();
         endChange();

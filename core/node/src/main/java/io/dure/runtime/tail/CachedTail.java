@@ -43,6 +43,7 @@ final class CachedTail implements BufferedTail {
   private final CachedFile file;
   private final BooleanSupplier isRead;
   private final int blockBytes;
+  private final long start;
 
   /** Held while the file is modified. It is fair, so that a long flush does not starve the loop. */
   private final ReentrantLock writing = new ReentrantLock(true);
@@ -61,6 +62,9 @@ final class CachedTail implements BufferedTail {
   private long written;
   private boolean stopped;
 
+  /** The end of the blocks that were allocated ahead. Guarded by {@link #writing}. */
+  private long allocated;
+
   /**
    * @param first the memory for the first chunk, which the caller frees if this constructor throws
    * @param isRead see {@link TailCache#source}
@@ -71,6 +75,7 @@ final class CachedTail implements BufferedTail {
     this.file = file;
     this.isRead = isRead;
     this.blockBytes = cache.blockBytes();
+    this.start = end;
     this.written = end;
     this.end = end;
     ByteBuffer head = ByteBuffer.allocate((int) (end - blockStart(end)));
@@ -124,12 +129,16 @@ final class CachedTail implements BufferedTail {
   // ---- writing ----
 
   @Override
-  public void flush() {
+  public void writeAppends() {
     long target = end();
     long covered;
     do {
       covered = writeNext(target);
     } while (covered < target);
+  }
+
+  @Override
+  public void flushWritten() {
     file.flush();
   }
 
@@ -156,7 +165,22 @@ final class CachedTail implements BufferedTail {
       slices(blockStart(to), to).forEach(last -> blocks.add(padded(last, scratch)));
     }
     try (DiskFile.BlockWriter writer = file.stored().openBlockWriter()) {
+      if (to > allocated) {
+        allocateAhead(writer, to);
+      }
       writer.write(blockStart(written), blocks);
+    }
+  }
+
+  /**
+   * Allocates as many bytes after {@code to} as this tail has received, within the limit of the
+   * cache. A write to allocated blocks changes less of the file system's metadata.
+   */
+  private void allocateAhead(DiskFile.BlockWriter writer, long to) {
+    long bytes = cache.bytesAhead(to - start);
+    if (bytes > 0) {
+      writer.allocate(written, to + bytes - written);
+      allocated = to + bytes;
     }
   }
 
@@ -204,8 +228,16 @@ final class CachedTail implements BufferedTail {
 
   @Override
   public TailCachedFile stop() {
-    stopAfter(() -> file.stored().write(written, slices(written, end)));
+    stopAfter(this::writeRest);
     return file;
+  }
+
+  private void writeRest() {
+    List<ByteBuffer> rest = slices(written, end);
+    if (allocated > end) {
+      rest.add(ByteBuffer.allocate(1)); // trimming this padding releases all blocks after it
+    }
+    file.stored().write(written, rest);
   }
 
   private void stopAfter(Runnable lastWrite) {

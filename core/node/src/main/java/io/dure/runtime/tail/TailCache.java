@@ -40,6 +40,12 @@ public final class TailCache {
   /** A log begins only if its share holds this many of the smallest chunks. */
   private static final int MIN_CHUNKS_PER_SHARE = 2;
 
+  private static final int MIN_AHEAD_BYTES = 256 << 10;
+  private static final int MAX_AHEAD_BYTES = 4 << 20;
+
+  /** All logs of a node allocate at most this fraction (1/n) of the free space ahead. */
+  private static final int AHEAD_SHARE = 50;
+
   private final Disk disk;
   private final DirectSettings settings;
   private final int ownBytes;
@@ -178,6 +184,16 @@ public final class TailCache {
       heldBytes.addAndGet(-unit.memory().capacity());
       unit.free();
     }
+  }
+
+  /** Returns how many of the {@code wanted} bytes a log may allocate ahead. This call blocks. */
+  long bytesAhead(long wanted) {
+    if (wanted < MIN_AHEAD_BYTES) {
+      return 0;
+    }
+    long caches = settings.cacheBytes() / ownBytes;
+    long share = disk.usableBytes() / AHEAD_SHARE / Math.max(1, caches * logs.get());
+    return share < MIN_AHEAD_BYTES ? 0 : Math.min(Math.min(wanted, share), MAX_AHEAD_BYTES);
   }
 
   /** Lends one aligned block to a task. */

@@ -18,7 +18,7 @@ class JournaledLogsTest {
   private final SimLoop loop = new SimLoop(time);
   private double filledFiles;
   private final JournaledLogs logs =
-      new JournaledLogs(loop, time::nowMs, () -> filledFiles, () -> CACHE_BYTES);
+      new JournaledLogs(loop, (_, _, _) -> {}, time::nowMs, () -> filledFiles, () -> CACHE_BYTES);
   private final List<Integer> flushed = new ArrayList<>();
   private final ArrayDeque<Runnable> inProgress = new ArrayDeque<>();
 
@@ -114,7 +114,7 @@ class JournaledLogsTest {
     assertThat(flushed).hasSize(DeferredFlushes.MAX_FLUSHES);
 
     var started = new AtomicBoolean();
-    loop.execute(() -> logs.rounds().add(() -> started.set(true)));
+    loop.execute(() -> logs.rounds().add(new WaitingLog(0, _ -> started.set(true))));
     time.runForMs(100);
     assertThat(started).isFalse();
 

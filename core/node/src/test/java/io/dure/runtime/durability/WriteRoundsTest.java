@@ -1,12 +1,19 @@
 package io.dure.runtime.durability;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
+import io.dure.base.DiskException;
+import io.dure.runtime.loop.ManualFlushes;
+import io.dure.runtime.storage.LogFileTask;
 import io.dure.sim.SimLoop;
 import io.dure.sim.SimScheduler;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs a producer that replaces each completed request, against a device with a fixed latency. */
 class WriteRoundsTest {
@@ -15,7 +22,8 @@ class WriteRoundsTest {
 
   private final SimScheduler time = new SimScheduler();
   private final SimLoop loop = new SimLoop(time);
-  private final WriteRounds rounds = new WriteRounds(loop, time::nowMs, () -> false);
+  private final ManualFlushes flushes = new ManualFlushes();
+  private final WriteRounds rounds = new WriteRounds(loop, flushes, time::nowMs, () -> false);
 
   /** The number of requests in each write. */
   private final List<Integer> writes = new ArrayList<>();
@@ -35,7 +43,7 @@ class WriteRoundsTest {
   private void onRequest() {
     rounds.onAppended(requestBytes);
     if (waiting++ == 0) {
-      rounds.add(this::write);
+      rounds.add(new WaitingLog(requestBytes, _ -> write()));
     }
   }
 
@@ -61,6 +69,70 @@ class WriteRoundsTest {
     }
     time.runForMs(5_000);
     return writes.subList(writes.size() - 20, writes.size());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          256                     | 256
+          255                     | ''
+          128 127 63              | ''
+          128 128 63              | 128 128
+          64 64 64 64             | 64 64 64 64
+          """)
+  void largePiecesSkipTheJournalIfTogetherTheyPayForACommit(String waitingKib, String skippingKib) {
+    var skipping = new StringJoiner(" ");
+    loop.execute(() -> {
+      for (String kib : waitingKib.split(" ")) {
+        rounds.add(
+            new WaitingLog(
+                Integer.parseInt(kib) << 10,
+                skips -> {
+                  if (skips) {
+                    skipping.add(kib);
+                  }
+                }));
+      }
+    });
+    time.runForMs(1);
+
+    assertThat(skipping).hasToString(skippingKib);
+  }
+
+  @Test
+  void allLogsOfARoundAreWrittenBeforeTheFirstIsSynced() {
+    List<String> steps = new ArrayList<>();
+    loop.execute(() -> {
+      for (String log : List.of("a", "b")) {
+        rounds.add(
+            new WaitingLog(
+                1,
+                _ ->
+                    rounds.flush(
+                        () -> steps.add("write " + log),
+                        () -> steps.add("sync " + log),
+                        () -> steps.add("done " + log))));
+      }
+    });
+    time.runForMs(1);
+    flushes.runAll();
+    time.runForMs(1);
+
+    assertThat(steps).containsExactly("write a", "write b", "sync a", "sync b", "done a", "done b");
+  }
+
+  @Test
+  void taskWhoseWriteHasFailedDoesNotSync() {
+    var task = new LogFileTask(() -> fail("a sync would not report the lost write"));
+
+    task.prepare(() -> {
+      throw DiskException.corrupt("the write has failed");
+    });
+    task.run();
+
+    assertThat(task.failure()).isPresent();
   }
 
   @Test

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the production disk implementation on a real file system. */
@@ -71,6 +73,28 @@ class FileDiskTest {
     assertThat(read.get(3 * 4096)).isEqualTo((byte) 3);
     assertThat(read.get(4 * 4096 + 4085)).isEqualTo((byte) 1);
     assertThat(read.get(4 * 4096 + 4086)).isEqualTo((byte) 2);
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void blocksAllocatedAheadKeepTheSizeAndAreReleasedByShrinking() throws Exception {
+    try (DiskFile file = disk.open("ahead");
+        var writer = file.openBlockWriter()) {
+      file.write(0, ByteBuffer.allocate(101));
+      writer.allocate(0, 4 << 20);
+      assertThat(file.size()).isEqualTo(101);
+      assertThat(usedKib("ahead")).isGreaterThanOrEqualTo(4 << 10);
+
+      file.resize(100);
+      assertThat(usedKib("ahead")).isLessThan(1 << 10);
+    }
+  }
+
+  private int usedKib(String name) throws IOException {
+    String path = directory.resolve("data").resolve(name).toString();
+    try (var output = new ProcessBuilder("du", "-k", path).start().inputReader()) {
+      return Integer.parseInt(output.readLine().split("\t")[0]);
+    }
   }
 
   /** A broker repeatedly verifies all of its stored data. */

@@ -96,6 +96,20 @@ class TailCacheTest {
   }
 
   @Test
+  void fileWithBlocksAllocatedAheadKeepsPaddingThatCanBeTrimmed() {
+    BufferedTail tail = begin("a", 0);
+    int end = 0;
+    for (; end < 300 * CHUNK; end += CHUNK) {
+      append(tail, end, end + CHUNK);
+      tail.flush();
+    }
+    append(tail, end, end + CHUNK);
+
+    assertThat(tail.stop().size()).isEqualTo(end + CHUNK + 1);
+    assertHoldsOnly(ByteBuffer.wrap(disk.contents("a")), end + CHUNK);
+  }
+
+  @Test
   void appendsReachTheFileWithTheFlushAndAreReadableBefore() {
     BufferedTail tail = begin("a", 700);
     append(tail, 700, 3_000);

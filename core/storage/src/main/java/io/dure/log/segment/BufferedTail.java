@@ -30,6 +30,18 @@ public interface BufferedTail extends TailCachedFile {
    */
   boolean append(long position, ByteBuffer bytes);
 
+  /** Blocks until the earlier appends are in the file, where they need not be durable. */
+  void writeAppends();
+
+  /** Blocks until the appends that are in the file are durable. */
+  void flushWritten();
+
+  @Override
+  default void flush() {
+    writeAppends();
+    flushWritten();
+  }
+
   /**
    * Moves the unwritten appends to the page cache, unless the view is already stopped. Afterward it
    * behaves like the result.

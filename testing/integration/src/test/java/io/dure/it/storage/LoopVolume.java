@@ -21,8 +21,9 @@ import java.util.UUID;
 import org.awaitility.Awaitility;
 
 /**
- * An ext4 file system on a loop device, which can discard all data that is only in the page cache.
- * The test is skipped if the current user cannot mount file systems.
+ * An ext4 file system (or that of {@code -Dfilesystem=xfs}) on a loop device, which can discard all
+ * data that is only in the page cache. The test is skipped if the current user cannot mount file
+ * systems.
  */
 record LoopVolume(Path image, Path path) implements AutoCloseable {
   private static final long BYTES = 32L << 30;
@@ -43,7 +44,8 @@ record LoopVolume(Path image, Path path) implements AutoCloseable {
     }
     boolean mounted =
         run("unshare", "--mount", "true")
-            && run("mkfs.ext4", "-q", volume.image.toString())
+            && run(
+                "mkfs." + System.getProperty("filesystem", "ext4"), "-q", volume.image.toString())
             && volume.mountImage();
     assumeTrue(mounted, "skipped: the current user cannot mount a file system");
     return volume;

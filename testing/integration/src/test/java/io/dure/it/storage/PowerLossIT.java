@@ -103,13 +103,13 @@ class PowerLossIT {
     awaitProgress(loads);
   }
 
-  /** Adds a load whose appends are large enough to skip the journal at times. */
+  /** Adds a load whose appends are large enough to skip the journal together at times. */
   private static void simulatePowerLossDuringDirectWrites(
       ClusterFork cluster, LoopVolume volume, String topic) throws Throwable {
     try (Admin admin = cluster.admin()) {
-      admin.createTopics(List.of(new NewTopic(topic, 1, (short) BROKERS))).all().get();
+      admin.createTopics(List.of(new NewTopic(topic, PARTITIONS, (short) BROKERS))).all().get();
     }
-    var load = new SteadyLoad(cluster.bootstrap(), Map.of(), topic, 1, 20, 100 << 10);
+    var load = new SteadyLoad(cluster.bootstrap(), Map.of(), topic, PARTITIONS, 3, 100 << 10);
     try (load) {
       Awaitility.await()
           .atMost(TIMEOUT)
@@ -121,7 +121,7 @@ class PowerLossIT {
       load.awaitMore(10);
     }
     assertThat(load.errors()).isEmpty();
-    assertAllRead(cluster, topic, 1, load.acknowledged().size());
+    assertAllRead(cluster, topic, PARTITIONS, load.acknowledged().size());
   }
 
   /** A log writes directly while it has the mark of the journal. */
