@@ -4,9 +4,7 @@ import io.dure.base.Clock;
 import io.dure.net.SocketLoop;
 import io.dure.runtime.loop.EventLoop;
 import io.dure.runtime.loop.FatalHandler;
-import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.loop.Flusher;
-import io.dure.runtime.loop.YieldingReads;
 import io.dure.runtime.stall.ThreadActivity;
 import io.dure.server.config.Sizing;
 import java.util.ArrayList;
@@ -58,8 +56,8 @@ final class NodeThreads implements ThreadActivity, AutoCloseable {
   }
 
   /** Returns the executor that loads records for consumers, with one thread for each event loop. */
-  FlushQueue reader() {
-    return new YieldingReads(reader, flusher);
+  Flusher reader() {
+    return reader;
   }
 
   /** Returns the executor that opens and recovers logs. */

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.network.Send;
 import org.apache.kafka.common.network.TransferableChannel;
 import org.apache.kafka.common.network.TransportLayer;
@@ -38,6 +39,9 @@ public final class SendQueue {
 
   /** Whether the selector is waiting for the socket to become writable. */
   private boolean awaitsWritable;
+
+  /** Whether the first response with records waits for a load. */
+  private boolean isSuspended;
 
   private Optional<String> closeReason = Optional.empty();
 
@@ -120,7 +124,7 @@ public final class SendQueue {
     flushRequested = false;
     long written = writeTo(transport, sockets.writeBuffer());
     transportHasPending = transport.hasPendingWrites();
-    if (awaitsWritable == isEmpty()) {
+    if (awaitsWritable == (isEmpty() || isSuspended)) {
       awaitsWritable = !awaitsWritable;
       if (awaitsWritable) {
         transport.addInterestOps(SelectionKey.OP_WRITE);
@@ -136,14 +140,14 @@ public final class SendQueue {
       socket.write(NOTHING);
     }
     long total = 0;
-    while (!frames.isEmpty()) {
+    while (!frames.isEmpty() && !isSuspended) {
       boolean mayContinue;
       if (frames.peek() instanceof ResponseFrame.Mixed(var send, var _)
           && send.size() <= COPIED_BYTES) {
         total += writeCopy(send, socket, buffer);
         mayContinue = !buffer.hasRemaining();
       } else if (frames.peek() instanceof ResponseFrame.Mixed(var send, var _)) {
-        total += send.writeTo(socket);
+        total += send.writeTo(new SuspendableChannel(socket, this::suspend));
         mayContinue = send.completed();
         if (mayContinue) {
           removeFirst();
@@ -162,14 +166,32 @@ public final class SendQueue {
     return total;
   }
 
-  /** Writes the first frame in a single call. Any remainder is kept on the heap. */
+  /** See {@link io.dure.base.FileSink#suspend}. */
+  private Executor suspend() {
+    isSuspended = true;
+    return task ->
+        sockets
+            .loop()
+            .execute(() -> {
+              isSuspended = false;
+              sockets.call(channel, channel::flush);
+              task.run();
+            });
+  }
+
+  /**
+   * Writes the first frame in a single call, or its part before a suspension. What the socket does
+   * not accept is kept on the heap.
+   */
   private int writeCopy(Send send, TransferableChannel socket, ByteBuffer buffer)
       throws IOException {
-    var collected = new BufferChannel(buffer.clear());
-    while (!send.completed()) {
+    var collected = new SuspendableChannel(new BufferChannel(buffer.clear()), this::suspend);
+    while (!send.completed() && !isSuspended) {
       send.writeTo(collected);
     }
-    removeFirst();
+    if (send.completed()) {
+      removeFirst();
+    }
     int written = socket.write(buffer.flip());
     if (buffer.hasRemaining()) {
       ByteBuffer rest = ByteBuffer.allocate(buffer.remaining()).put(buffer.duplicate());

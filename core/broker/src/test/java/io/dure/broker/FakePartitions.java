@@ -32,6 +32,7 @@ import io.dure.runtime.partition.api.Partitions.ReadOutcome;
 import io.dure.runtime.partition.api.Partitions.ReadRequest;
 import io.dure.runtime.partition.api.Partitions.TxnWriter;
 import io.dure.runtime.partition.api.Partitions.Watch;
+import io.dure.runtime.partition.api.ReadShares;
 import io.dure.runtime.partition.api.RemoteLogs;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
@@ -56,6 +57,14 @@ public class FakePartitions implements Partitions {
 
   final Map<PartitionId, Long> ends = new HashMap<>();
   final List<PartitionId> reads = new ArrayList<>();
+
+  /** The partitions whose records need a load. */
+  final Set<PartitionId> cold = new HashSet<>();
+
+  /** One consumer may load eight batches. */
+  final ReadShares readShares = new ReadShares(4 * 8 * BATCH_BYTES, () -> 0);
+
+  final List<Map.Entry<PartitionId, Long>> readsAhead = new ArrayList<>();
   final List<PartitionId> appended = new ArrayList<>();
   final List<PartitionId> deletions = new ArrayList<>();
   final List<PartitionId> givenUp = new ArrayList<>();
@@ -209,6 +218,16 @@ public class FakePartitions implements Partitions {
     caller.execute(() -> done.accept(found(partition, request)));
   }
 
+  @Override
+  public void readAhead(PartitionId partition, long offset, int maxBytes, ReadLane lane) {
+    readsAhead.add(Map.entry(partition, offset));
+  }
+
+  @Override
+  public ReadShares readShares() {
+    return readShares;
+  }
+
   private ReadOutcome found(PartitionId partition, ReadRequest request) {
     Long end = ends.get(partition);
     if (end == null) {
@@ -229,6 +248,7 @@ public class FakePartitions implements Partitions {
     long visible = Math.max(request.offset(), visibleEndOffset(partition, request.isolation()));
     long batches =
         request.maxBytes() == ReadRequest.OFFSETS_ONLY
+                || (cold.contains(partition) && !request.mayLoad())
             ? 0
             : Math.min(visible - request.offset(), Math.max(1, request.maxBytes() / batchBytes));
     int bytes = (int) (batches * batchBytes);

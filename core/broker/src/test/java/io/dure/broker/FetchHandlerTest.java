@@ -119,6 +119,42 @@ class FetchHandlerTest {
     return response.responses().stream().mapToInt(of -> of.partitions().size()).sum();
   }
 
+  /** Leads three partitions of 100 batches, of which a fetch takes at most four. */
+  private FetchResponseData fetchBacklog(long... pairs) {
+    FetchRequestData request = fetch(12, pairs).setMinBytes(1_000);
+    for (FetchPartition each : request.topics().getFirst().partitions()) {
+      partitions.lead(new PartitionId(topic, each.partition()), 100);
+      each.setPartitionMaxBytes(40);
+    }
+    return send(request, 12);
+  }
+
+  private static List<Integer> sizes(FetchResponseData response) {
+    return response.responses().getFirst().partitions().stream()
+        .map(FetchResponse::recordsSize)
+        .toList();
+  }
+
+  @Test
+  void coldPartitionsAreReadInOrderUpToTheShareAndTheNextFetchIsReadAhead() {
+    List.of(0, 1, 2).forEach(it -> partitions.cold.add(new PartitionId(topic, it)));
+
+    assertThat(sizes(fetchBacklog(0, 0, 1, 0, 2, 0))).containsExactly(40, 40, 0);
+    assertThat(partitions.readsAhead).as("after a single fetch").isEmpty();
+
+    assertThat(sizes(fetchBacklog(2, 0, 0, 4, 1, 4))).containsExactly(40, 40, 0);
+    assertThat(partitions.readsAhead)
+        .containsExactly(
+            Map.entry(new PartitionId(topic, 1), 4L), Map.entry(new PartitionId(topic, 2), 4L));
+  }
+
+  @Test
+  void recentRecordsDoNotCountAgainstTheShare() {
+    partitions.cold.addAll(List.of(new PartitionId(topic, 0), new PartitionId(topic, 1)));
+
+    assertThat(sizes(fetchBacklog(0, 0, 1, 0, 2, 0))).containsExactly(40, 40, 40);
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18})
   void returnsCommittedRecordsInEveryVersion(int version) {

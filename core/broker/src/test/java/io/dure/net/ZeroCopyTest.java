@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.dure.base.DiskFile;
+import io.dure.base.FileSink;
 import io.dure.broker.BrokerParts;
 import io.dure.runtime.storage.FileDisk;
 import io.dure.wire.Request;
@@ -11,11 +12,13 @@ import io.dure.wire.RequestSink;
 import io.dure.wire.Responder;
 import io.dure.wire.WireRecords;
 import java.nio.ByteBuffer;
+import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -40,8 +43,9 @@ class ZeroCopyTest {
 
   /** Small responses are copied. In both cases the data exceeds the socket buffer. */
   @ParameterizedTest
-  @CsvSource({"5000000, 5", "120000, 90"})
-  void rangesOfFilesArriveUnchangedAndInOrder(int bytes, int responses) throws Exception {
+  @CsvSource({"5000000, 5, false", "120000, 90, false", "5000000, 5, true", "120000, 90, true"})
+  void rangesOfFilesArriveUnchangedAndInOrder(int bytes, int responses, boolean suspends)
+      throws Exception {
     byte[] content = new byte[FILE_BYTES];
     new Random(3).nextBytes(content);
     try (FileDisk disk = FileDisk.open(directory);
@@ -49,7 +53,7 @@ class ZeroCopyTest {
         var server = new ToyServer(1, 0, 1, BrokerParts.netSettings());
         var client = new RawClient(server.port())) {
       file.write(0, ByteBuffer.wrap(content));
-      var fetches = new Fetches(file, bytes);
+      var fetches = new Fetches(suspends ? new SuspendingFile(file) : file, bytes);
       server.open(fetches);
       for (int i = 0; i < responses; i++) {
         client.send(ApiKeys.FETCH, 12, i, new FetchRequestData());
@@ -143,6 +147,61 @@ class ZeroCopyTest {
           .until(() -> fetches.taken().get() >= NetSettings.IN_FLIGHT);
       assertThat(fetches.taken().get()).isLessThan(2 * NetSettings.IN_FLIGHT);
     }
+  }
+
+  /** Suspends the connection after each piece, and resumes it from another thread. */
+  private static final class SuspendingFile implements DiskFile {
+    private final DiskFile file;
+    private boolean isSuspended;
+    private boolean isLoaded;
+
+    SuspendingFile(DiskFile file) {
+      this.file = file;
+    }
+
+    @Override
+    public long transferTo(long position, long count, WritableByteChannel target) {
+      assertThat(isSuspended).as("a transfer during a load").isFalse();
+      long sent = isLoaded ? file.transferTo(position, Math.min(count, 50_000), target) : 0;
+      isLoaded = false;
+      if (sent < count) {
+        Executor resumed = ((FileSink) target).suspend().orElseThrow();
+        isSuspended = true;
+        Thread.startVirtualThread(() -> {
+          isSuspended = false;
+          isLoaded = true;
+          resumed.execute(() -> {});
+        });
+      }
+      return sent;
+    }
+
+    @Override
+    public long size() {
+      return file.size();
+    }
+
+    @Override
+    public String name() {
+      return file.name();
+    }
+
+    @Override
+    public int read(long position, ByteBuffer target) {
+      return file.read(position, target);
+    }
+
+    @Override
+    public void write(long position, ByteBuffer source) {}
+
+    @Override
+    public void resize(long size) {}
+
+    @Override
+    public void flush() {}
+
+    @Override
+    public void close() {}
   }
 
   private record ShareFetches(List<WireRecords.Part> regions) implements RequestSink {

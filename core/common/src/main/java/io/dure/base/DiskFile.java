@@ -3,17 +3,11 @@ package io.dure.base;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.util.List;
-import java.util.function.Function;
 
 /** An open file of a {@link Disk}. Positions and sizes are in bytes from the start of the file. */
 public interface DiskFile extends AutoCloseable {
   /** The unit in which a power failure can tear a write. */
   int SECTOR_BYTES = 512;
-
-  /** See {@link DiskFile#read}. */
-  interface Reader {
-    int read(long position, ByteBuffer target);
-  }
 
   /**
    * Writes whole file system blocks from aligned direct buffers. Closing it leaves the file open.
@@ -58,10 +52,11 @@ public interface DiskFile extends AutoCloseable {
   }
 
   /**
-   * Returns whether a range could be read without waiting for the device, or if that is unknown.
+   * Like {@link #read}, but reads whole blocks into an aligned buffer without the page cache.
+   * Returns -1 if that is impossible or fails; {@link #read} then reports a fault of the file.
    */
-  default boolean isCached(long position, long count) {
-    return true;
+  default int readBlocks(long position, ByteBuffer target) {
+    return -1;
   }
 
   /**
@@ -73,15 +68,6 @@ public interface DiskFile extends AutoCloseable {
   /** Reads the byte before {@code end}. An append to a block that cannot be read would fail. */
   static void checkAppendable(DiskFile file, long end) {
     file.read(end - 1, ByteBuffer.allocate(1));
-  }
-
-  /**
-   * Runs a task that reads many small parts of a range, with a reader that may need no system call
-   * for each. The reader is valid only within the range and during this call, in which the file
-   * must not shrink.
-   */
-  default <T> T readSparsely(long position, long count, Function<Reader, T> task) {
-    return task.apply(this::read);
   }
 
   /**

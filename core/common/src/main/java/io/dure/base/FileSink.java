@@ -3,6 +3,8 @@ package io.dure.base;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
+import java.util.Optional;
+import java.util.concurrent.Executor;
 
 /**
  * A channel that accepts bytes directly from a file, without copying them through the heap, where
@@ -15,6 +17,15 @@ public interface FileSink extends WritableByteChannel {
    * transferred, which is 0 if the channel is full.
    */
   long transferFrom(FileChannel source, long position, long count) throws IOException;
+
+  /**
+   * Stops the transfers until the result is used, so that the source can load its next bytes. The
+   * result takes one task from any thread, resumes the transfers, and then runs the task. Empty if
+   * the source has to block instead.
+   */
+  default Optional<Executor> suspend() {
+    return Optional.empty();
+  }
 
   /**
    * Implements {@link DiskFile#transferTo} for a real file. The JDK alone would copy the bytes to

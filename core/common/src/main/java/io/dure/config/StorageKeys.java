@@ -41,7 +41,8 @@ public final class StorageKeys {
                   + " -1 is up to a quarter of the heap's size. While consumers are behind, it grows"
                   + " to the records of the last minute, in up to half of the free memory of"
                   + " the machine or container. Any other value is a fixed size, of which"
-                  + " each event loop uses up to 1 GiB. Less than 1 MiB per loop disables it.");
+                  + " each event loop uses up to 1 GiB. Less than 1 MiB per loop disables it."
+                  + " Reads from the disk take up to a quarter of this size in addition.");
   public static final Setting<Long> WAITING_BYTES =
       KEYS.node("produce.waiting.max.bytes", int64(1L << 20, 1L << 40).in("bytes"), 128L << 20)
           .text(

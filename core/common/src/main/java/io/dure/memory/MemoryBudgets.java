@@ -24,6 +24,7 @@ import java.util.function.BiConsumer;
  * the description of the tail cache     a thousandth of its size, up to 4 % of the heap
  * the keys of mirror verifications      up to 2 % of the heap
  * validation of produced batches        4 MiB per event loop, 16 MiB per thread for large batches
+ * oversized batches from the disk       up to four batches
  * an oversized snappy block             1/8 of the heap, or at least 32 MiB
  * an oversized zstd batch               128 MiB outside the heap
  * growth of recompressed batches        1/8 of the heap; further batches get REQUEST_TIMED_OUT

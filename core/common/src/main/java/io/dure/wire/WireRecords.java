@@ -116,7 +116,8 @@ public final class WireRecords {
 
     @Override
     public int writeTo(TransferableChannel target, int written, int remaining) throws IOException {
-      long sent = file.transferTo(position + written, remaining, new ChannelSink(target));
+      FileSink sink = target instanceof FileSink it ? it : new ChannelSink(target);
+      long sent = file.transferTo(position + written, remaining, sink);
       if (sent == 0 && file.size() < position + sizeInBytes) {
         throw new EOFException(
             "%s ends before position %d".formatted(file.name(), position + sizeInBytes));

@@ -170,11 +170,6 @@ public final class SimDisk implements Disk {
     outOfFiles = out;
   }
 
-  /** Makes files report that only the bytes that have been read are in the page cache. */
-  public void cacheOnlyReads() {
-    system.cacheOnlyReads();
-  }
-
   /** Rejects new files in {@code directory}, as if the process had too many open files. */
   public void rejectNewFilesIn(String directory) {
     directoryWithoutNewFiles = Optional.of(directory);

@@ -98,11 +98,9 @@ final class SimFile implements DiskFile {
   }
 
   @Override
-  public boolean isCached(long position, long count) {
+  public int readBlocks(long position, ByteBuffer target) {
     checkAlive();
-    return system.cachesOnlyReads()
-        ? inode.bytesRead().nextClearBit((int) position) >= position + count
-        : inode.isCached(position, count);
+    return inode.isReadable(position, target.remaining()) ? read(position, target, false) : -1;
   }
 
   @Override

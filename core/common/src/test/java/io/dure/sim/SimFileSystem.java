@@ -24,7 +24,6 @@ final class SimFileSystem {
   private long flushes;
   private long flushedBytes;
   private long writes;
-  private boolean cachesOnlyReads;
   LongSupplier wallMs = () -> 0;
   DiskCost.Meter meter = (_, _, _) -> {};
 
@@ -140,16 +139,6 @@ final class SimFileSystem {
 
   long flushedBytes() {
     return flushedBytes;
-  }
-
-  // ---- the page cache ----
-
-  void cacheOnlyReads() {
-    cachesOnlyReads = true;
-  }
-
-  boolean cachesOnlyReads() {
-    return cachesOnlyReads;
   }
 
   // ---- costs ----

@@ -28,6 +28,7 @@ import io.dure.runtime.storage.NewDirectories;
 import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.runtime.storage.StrayDirectories;
 import io.dure.runtime.tail.ChunkPool;
+import io.dure.runtime.tail.ReadRing;
 import io.dure.runtime.tail.TailCache;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,6 +77,9 @@ final class LoopContexts {
     DirectoryLocks directories = new DirectoryLocks();
     NewDirectories newDirectories = new NewDirectories(environment.disk());
     ReplicationThrottle replicationThrottle = new ReplicationThrottle();
+    var readMemory =
+        new ReadRing(
+            environment.disk(), environment.reads(), settings.direct(), environment.loops().size());
     for (Loop loop : environment.loops()) {
       contexts.add(
           new LoopContext(
@@ -97,6 +101,7 @@ final class LoopContexts {
               newDirectories,
               reaper,
               new IndexCache(indexes.limitBytes() / environment.loops().size(), indexes::add),
+              readMemory,
               new MemoryBudget(
                   LoopContext.tailLimit(environment.memory(), environment.loops().size())),
               replicationThrottle,

@@ -24,6 +24,7 @@ final class DamagedRanges {
     if (damage.generation() != log.generation() || !isInLog(damage) || contains(damage)) {
       return false;
     }
+    log.forgetLoads();
     removeIf(each -> each.from() < damage.end() && damage.from() < each.end());
     log.damages = Stream.concat(log.damages.stream(), Stream.of(damage)).toList();
     return true;
@@ -41,6 +42,7 @@ final class DamagedRanges {
   }
 
   void markRepaired(Damage damage) {
+    log.forgetLoads();
     removeIf(damage::equals);
   }
 
@@ -66,6 +68,15 @@ final class DamagedRanges {
     return all().stream()
         .filter(damage -> damage.segment() == segment.base() && damage.end() <= offset)
         .max(Comparator.comparingLong(Damage::end));
+  }
+
+  /** Returns the position up to which {@code segment} can be read from {@code offset}. */
+  int limit(Segment segment, long offset) {
+    return all().stream()
+        .filter(damage -> damage.segment() == segment.base() && damage.from() > offset)
+        .mapToInt(Damage::position)
+        .min()
+        .orElse(segment.sizeBytes());
   }
 
   private boolean isInLog(Damage damage) {

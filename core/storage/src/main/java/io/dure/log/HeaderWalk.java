@@ -1,6 +1,7 @@
 package io.dure.log;
 
 import io.dure.log.segment.BatchCursor;
+import io.dure.log.segment.BatchStart;
 import io.dure.log.segment.LogSlice;
 import io.dure.log.segment.Segment;
 import java.util.Optional;
@@ -11,10 +12,8 @@ import java.util.Optional;
  * lengths against adjacent batches; epochs are verified against the log's epoch history. Confined
  * to the log's event loop.
  *
- * <p>The walk reads batches below 4 KiB in bulk. The headers of batches up to 32 KiB are read
- * through one mapping of the range, but only if it is in the page cache, because a device error in
- * a mapping would stop the process. From that size on, a read for each header is cheaper than its
- * page fault. Records in the tail cache need no system call.
+ * <p>The walk reads batches below 4 KiB in bulk, and only the headers of larger ones. Records in
+ * the tail cache need no system call.
  */
 final class HeaderWalk {
   private final LogState logState;
@@ -35,20 +34,23 @@ final class HeaderWalk {
    * verified.
    */
   BatchCursor seek(long offset) {
+    return segment.cursorAt(startBefore(offset)).seek(offset);
+  }
+
+  /** Returns the batch from which to walk to the one that contains {@code offset}. */
+  BatchStart startBefore(long offset) {
     Optional<RecentAppends.Entry> recent = logState.recentAt(offset);
     if (recent.isPresent()) {
-      return segment.cursorAt(recent.get().position(), offset).seek(offset);
+      return BatchStart.of(recent.get().position(), offset);
     }
-    // The cursor cannot cross a damaged range, but the scrub has verified the batch that follows
-    // it.
+    // A walk cannot cross a damaged range, but the scrub has verified the batch that follows it.
+    BatchStart indexed = segment.startBefore(offset, logState.settings());
     return logState
         .damagedRanges()
         .lastBefore(segment, offset)
-        .filter(
-            damage -> damage.endPosition() > segment.positionBefore(offset, logState.settings()))
-        .map(damage -> segment.cursorAt(damage.endPosition(), damage.end()))
-        .orElseGet(() -> segment.cursorBefore(offset, logState.settings()))
-        .seek(offset);
+        .filter(damage -> damage.endPosition() > indexed.position())
+        .map(damage -> BatchStart.of(damage.endPosition(), damage.end()))
+        .orElse(indexed);
   }
 
   /**
@@ -92,11 +94,6 @@ final class HeaderWalk {
 
   /** Adds the batch at the cursor and subsequent batches to the slice while they fit. */
   private LogSlice extend(LogSlice verified, BatchCursor cursor, int maxBytes, long end) {
-    int bytesLeft = (int) (verified.position() + maxBytes - cursor.nextPosition());
-    return cursor.walk(bytesLeft, () -> addBatches(verified, cursor, maxBytes, end));
-  }
-
-  private LogSlice addBatches(LogSlice verified, BatchCursor cursor, int maxBytes, long end) {
     int sizeBytes = verified.sizeBytes();
     long reached = verified.end();
     boolean hasEmptyBatches = verified.mayHaveEmptyBatches();

@@ -67,7 +67,7 @@ record LogAppender(
       // A repair in progress writes to the file itself, so the tail's first block would be stale.
       active.beginBuffering(direct.get());
     }
-    active.advanceTime(logState.onAppend());
+    active.advanceTime(logState.nowMs());
     active.append(bytes, logState.settings());
     logState.history(extended);
     boolean hadNoProducers = logState.producers().isEmpty();

@@ -7,16 +7,27 @@ import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EmptyBatch;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.segment.BatchCursor;
+import io.dure.log.segment.BatchReader;
 import io.dure.log.segment.LogSlice;
+import io.dure.log.segment.ReadCheck;
 import io.dure.log.segment.Segment;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
 
-/** Finds batches of a log by offset. Confined to the log's event loop. */
+/**
+ * Finds batches of a log by offset. Recent batches are {@linkplain Segment#isTrusted trusted}, and
+ * only their headers are verified. All others are cold: they come from a {@link BatchLoad}, or from
+ * the file if the caller cannot wait for one. Confined to the log's event loop.
+ */
 final class LogReader {
   /** The maximum number of offsets in one span. A single empty batch may cover many offsets. */
   private static final long MAX_OFFSETS = 1L << 30;
+
+  /** Covers the distance from an index entry to a read, and what its walk reads ahead. */
+  private static final int WALK_MARGIN_BYTES = 64 << 10;
 
   private final LogState logState;
 
@@ -27,36 +38,132 @@ final class LogReader {
   /**
    * Reads complete batches, starting with the batch that contains {@code offset}. The first batch
    * is returned regardless of its size, followed by as many as fit in {@code maxBytes}. All batches
-   * end at or before {@code endExclusive}; the slice is empty if no batch qualifies. Headers are
-   * always verified, and so are checksums, unless the batches have just been appended or verified,
-   * or are in the tail cache.
+   * end at or before {@code endExclusive}; the slice is empty if no batch qualifies.
    *
    * @throws io.dure.base.DiskException if a batch is corrupt
    */
   LogSlice read(long offset, int maxBytes, long endExclusive) {
-    LogSlice slice = locate(offset, maxBytes, endExclusive);
-    if (slice.sizeBytes() > 0) {
-      Segment segment = logState.segments.get(logState.indexOf(offset));
-      segment.advanceTime(logState.nowMs());
-      segment.verify(slice, logState.history());
+    return readUnlessBlocking(offset, maxBytes, endExclusive)
+        .orElseGet(() -> {
+          LogSlice slice = locate(offset, maxBytes, endExclusive);
+          BatchReader.verify(slice, logState.history(), _ -> {});
+          return slice;
+        });
+  }
+
+  /** Returns empty if the batches are not in memory, and the caller cannot wait for a load. */
+  private Optional<LogSlice> readUnlessBlocking(long offset, int maxBytes, long endExclusive) {
+    checkReadable(offset);
+    long end = readableTo(offset, endExclusive);
+    if (offset >= end) {
+      return Optional.of(LogSlice.emptyAt(offset));
+    }
+    return logState.readWithIndexRetry(
+        () -> recent(offset, maxBytes, end).or(() -> loaded(offset, maxBytes, end)));
+  }
+
+  private Optional<LogSlice> recent(long offset, int maxBytes, long end) {
+    if (!isRecent(offset, maxBytes)) {
+      return Optional.empty();
+    }
+    Segment segment = segmentOf(offset);
+    LogSlice slice = walk(offset).slice(offset, maxBytes, end);
+    long sliceEnd = slice.position() + slice.sizeBytes();
+    if (slice.sizeBytes() == 0 || !segment.isTrusted(slice.position(), sliceEnd)) {
+      return Optional.of(slice).filter(it -> it.sizeBytes() == 0);
+    }
+    int trustedFrom = segment.readCheck().trustedFrom();
+    LongSupplier nowMs = logState.clock();
+    long untilMs = nowMs.getAsLong() + ReadCheck.PERIOD_MS;
+    return Optional.of(
+        logState
+            .readMemory
+            .map(memory ->
+                VerifiedFile.recent(
+                    slice,
+                    BatchLoad.Source.of(segment, sliceEnd, logState.history(), memory),
+                    position -> position >= trustedFrom && nowMs.getAsLong() < untilMs))
+            .orElse(slice));
+  }
+
+  /** Decides without reading the segment, so a large first batch may still end in cold bytes. */
+  private boolean isRecent(long offset, int maxBytes) {
+    Segment segment = segmentOf(offset);
+    segment.advanceTime(logState.nowMs());
+    if (!segment.mayBeTrusted()) {
+      return false;
+    }
+    long from = walk(offset).startBefore(offset).position();
+    return segment.isTrusted(from, from + maxBytes + WALK_MARGIN_BYTES);
+  }
+
+  private Optional<LogSlice> loaded(long offset, int maxBytes, long end) {
+    Optional<LogSlice> slice =
+        loads()
+            .flatMap(it -> it.find(segmentOf(offset), offset))
+            .flatMap(range -> range.read(offset, maxBytes, end));
+    if (slice.isEmpty()) {
+      requireLoad(offset, maxBytes);
     }
     return slice;
   }
 
-  /** Like {@link #read}, but verifies only the headers. */
-  LogSlice locate(long offset, int maxBytes, long endExclusive) {
-    checkReadable(offset);
-    return logState.readWithIndexRetry(() -> find(offset, maxBytes, endExclusive));
+  private void requireLoad(long offset, int maxBytes) {
+    if (logState.files.loader().isDeferring()) {
+      loads()
+          .map(it -> it.plan(segmentOf(offset), walk(offset).startBefore(offset), offset, maxBytes))
+          .ifPresent(logState.files.loader()::require);
+    }
   }
 
-  private LogSlice find(long offset, int maxBytes, long endExclusive) {
-    long end =
-        logState
-            .damagedRanges()
-            .readableTo(offset, Math.min(endExclusive, logState.history().end()));
+  /** See {@link PartitionLog#isCold}. */
+  boolean isCold(long offset, int maxBytes) {
+    return logState.readWithIndexRetry(() -> !isRecent(offset, maxBytes));
+  }
+
+  /** See {@link PartitionLog#prepareRead}. */
+  void prepare(long offset, int maxBytes) {
+    if (logState.damages.stream().noneMatch(it -> it.contains(offset))
+        && loads().flatMap(it -> it.find(segmentOf(offset), offset)).isEmpty()
+        && isCold(offset, maxBytes)) {
+      logState.readWithIndexRetry(() -> {
+        requireLoad(offset, maxBytes);
+        return true;
+      });
+    }
+  }
+
+  /** Returns the batch that contains {@code offset}, if a load has found it intact. */
+  private Optional<LogSlice> loadedBatch(long offset) {
+    return loads()
+        .flatMap(it -> it.find(segmentOf(offset), offset))
+        .flatMap(range -> range.batchOf(offset));
+  }
+
+  private Optional<LoadedRanges> loads() {
+    return logState.readMemory.map(logState::loads);
+  }
+
+  private Segment segmentOf(long offset) {
+    return logState.segments.get(logState.indexOf(offset));
+  }
+
+  private HeaderWalk walk(long offset) {
+    return new HeaderWalk(logState, logState.indexOf(offset));
+  }
+
+  /** Like {@link #read}, but blocks, and verifies only the headers. */
+  LogSlice locate(long offset, int maxBytes, long endExclusive) {
+    checkReadable(offset);
+    long end = readableTo(offset, endExclusive);
     return offset < end
-        ? new HeaderWalk(logState, logState.indexOf(offset)).slice(offset, maxBytes, end)
+        ? logState.readWithIndexRetry(() -> walk(offset).slice(offset, maxBytes, end))
         : LogSlice.emptyAt(offset);
+  }
+
+  private long readableTo(long offset, long endExclusive) {
+    long end = Math.min(endExclusive, logState.history().end());
+    return logState.damagedRanges().readableTo(offset, end);
   }
 
   /**
@@ -67,7 +174,9 @@ final class LogReader {
    * @throws io.dure.base.DiskException if a batch is corrupt
    */
   BatchSpan readSpan(long offset, int maxBytes, long endExclusive) {
-    LogSlice slice = locate(offset, maxBytes, endExclusive);
+    LogSlice slice =
+        readUnlessBlocking(offset, maxBytes, endExclusive)
+            .orElseGet(() -> locate(offset, maxBytes, endExclusive));
     Check.that(slice.sizeBytes() > 0, "no batches between offsets %d and %d", offset, endExclusive);
     return spanOf(slice, offset, slice.bytes());
   }
@@ -142,9 +251,10 @@ final class LogReader {
   long positionOf(int index, long offset) {
     return offset == logState.segments.get(index).base()
         ? 0
-        : logState
-            .readWithIndexRetry(() -> new HeaderWalk(logState, index).seek(offset))
-            .position();
+        : loadedBatch(offset)
+            .map(LogSlice::position)
+            .orElseGet(
+                () -> logState.readWithIndexRetry(() -> walk(offset).seek(offset)).position());
   }
 
   /**
@@ -155,6 +265,10 @@ final class LogReader {
     Segment segment = logState.segments.get(index);
     if (offset == segment.base() || offset == logState.history().end()) {
       return offset;
+    }
+    Optional<LogSlice> loaded = loadedBatch(offset);
+    if (loaded.isPresent()) {
+      return loaded.get().from();
     }
     BatchCursor batch =
         logState.readWithIndexRetry(() -> new HeaderWalk(logState, index).seek(offset));

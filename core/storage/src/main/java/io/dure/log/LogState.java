@@ -3,6 +3,7 @@ package io.dure.log;
 import io.dure.base.Check;
 import io.dure.base.Disk;
 import io.dure.base.DiskFile;
+import io.dure.log.files.ReadMemory;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.format.UnreadableBatch;
@@ -44,9 +45,6 @@ public final class LogState {
   /** The same timeout when the process is low on file descriptors. */
   public static final long UNUSED_LOW_DESCRIPTORS_MS = 20_000;
 
-  /** For this long after an append, the recent appends are assumed to be in memory. */
-  private static final long JUST_APPENDED_MS = 100;
-
   final LogFiles files;
   final Disk disk;
   final String directory;
@@ -59,6 +57,12 @@ public final class LogState {
 
   /** Absent until a large slice is read, and while the log is idle. */
   private Optional<RecentWalks> walks = Optional.empty();
+
+  /** Absent until records are loaded, and while the log is idle. */
+  private Optional<LoadedRanges> loads = Optional.empty();
+
+  /** Absent in a log that is used without a broker, whose reads block. */
+  Optional<ReadMemory> readMemory = Optional.empty();
 
   /** A monotonic clock in milliseconds. If it is absent, walks are not reused. */
   private Optional<LongSupplier> time = Optional.empty();
@@ -99,7 +103,6 @@ public final class LogState {
   private long cleanedEnd;
   private long generation;
   private long activeSinceMs;
-  private long appendedMs;
   private long unusedSinceMs = Long.MIN_VALUE;
   private Optional<UnreadableBatch> unreadable = Optional.empty();
   private boolean unreadableReported;
@@ -158,20 +161,26 @@ public final class LogState {
     return recent.flatMap(appends -> appends.startingAt(offset));
   }
 
-  /** Returns whether a reader at {@code offset} keeps up with a producer. */
-  boolean isJustAppended(long offset) {
-    return recentAt(offset).isPresent() && nowMs() - appendedMs < JUST_APPENDED_MS;
+  LoadedRanges loads(ReadMemory memory) {
+    if (loads.isEmpty()) {
+      loads = Optional.of(new LoadedRanges(this, memory));
+    }
+    return loads.get();
   }
 
-  /** Records the time of an append, and returns it. */
-  long onAppend() {
-    appendedMs = nowMs();
-    return appendedMs;
+  /** Discards the results of all loads, including those in progress. */
+  void forgetLoads() {
+    loads = Optional.empty();
   }
 
   /** Returns the monotonic time, which stands still in a log without a clock. */
   long nowMs() {
     return time.isPresent() ? time.get().getAsLong() : 0;
+  }
+
+  /** Returns the source of {@link #nowMs}, which any thread may use. */
+  LongSupplier clock() {
+    return time.orElse(() -> 0);
   }
 
   void time(LongSupplier nowMs) {
@@ -214,6 +223,7 @@ public final class LogState {
   void clearRecent() {
     recent = Optional.empty();
     walks = Optional.empty();
+    forgetLoads();
     abortedSearch = Optional.empty();
     producersAtStart = Optional.empty();
   }

@@ -141,7 +141,9 @@ public final class LogView {
   }
 
   private int positionBefore(Segment segment, long offset) {
-    return logState.readWithIndexRetry(() -> segment.positionBefore(offset, logState.settings()));
+    return logState
+        .readWithIndexRetry(() -> segment.startBefore(offset, logState.settings()))
+        .position();
   }
 
   /** Returns the whole segment that has an offset which the view still keeps. */

@@ -5,6 +5,7 @@ import io.dure.base.DiskFile;
 import io.dure.log.compaction.Compaction;
 import io.dure.log.compaction.CompactionDemand;
 import io.dure.log.compaction.CompactionLimits;
+import io.dure.log.files.ReadMemory;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.format.UnreadableBatch;
@@ -20,7 +21,6 @@ import io.dure.log.segment.AbortedTxn;
 import io.dure.log.segment.BufferedTail;
 import io.dure.log.segment.LogSlice;
 import io.dure.log.segment.Segment;
-import io.dure.log.segment.UncachedRange;
 import io.dure.log.settings.LogSettings;
 import io.dure.log.settings.Retention;
 import java.nio.ByteBuffer;
@@ -350,8 +350,8 @@ public final class PartitionLog implements AutoCloseable {
   /**
    * Reads complete batches, starting with the batch that contains {@code offset}. The first batch
    * is returned regardless of its size, followed by as many as fit in {@code maxBytes}. All batches
-   * end at or before {@code endExclusive}; the slice is empty if no batch qualifies. The base
-   * offset, length and leader epoch of each batch are verified.
+   * end at or before {@code endExclusive}; the slice is empty if no batch qualifies. The batches
+   * are verified; fewer are returned if they have to be loaded and exceed the size of a load.
    *
    * @throws io.dure.base.DiskException if a batch is corrupt
    */
@@ -359,17 +359,21 @@ public final class PartitionLog implements AutoCloseable {
     return reads().read(offset, maxBytes, endExclusive);
   }
 
-  /**
-   * Returns the range to load before {@link #read} can run without waiting for the device. Records
-   * that have just been appended are assumed to be in memory, which spares readers at the end of
-   * the log the query.
-   */
-  public Optional<UncachedRange> uncached(long offset, int maxBytes) {
-    if (offset < startOffset() || offset >= endOffset() || logState.isJustAppended(offset)) {
-      return Optional.empty();
+  /** Lets a deferring {@link #read} end with a load, instead of reading the file itself. */
+  public void setReadMemory(ReadMemory memory) {
+    logState.readMemory = Optional.of(memory);
+  }
+
+  /** Returns whether {@link #read} takes its batches from a load. */
+  public boolean isCold(long offset, int maxBytes) {
+    return reads().isCold(offset, maxBytes);
+  }
+
+  /** Ends a deferring step with the load that {@link #read} needs, if there is one. */
+  public void prepareRead(long offset, int maxBytes) {
+    if (offset >= history().start() && offset < endOffset()) {
+      reads().prepare(offset, maxBytes);
     }
-    Segment segment = logState.segments.get(logState.indexOf(offset));
-    return logState.readWithIndexRetry(() -> segment.uncached(offset, maxBytes, settings()));
   }
 
   /**

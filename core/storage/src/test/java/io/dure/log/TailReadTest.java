@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.DiskException;
 import io.dure.log.format.BatchBuilder;
-import io.dure.log.segment.UncachedRange;
 import io.dure.log.settings.LogSettings;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
@@ -26,11 +25,11 @@ class TailReadTest {
   }
 
   @Test
-  void readerThatIsLessThanASecondBehindReadsOnlyHeaders() {
+  void readerThatKeepsUpReadsOnlyHeaders() {
     for (int offset = 0; offset < 20; offset++) {
       int middleOfValue = (int) log.sizeBytes() + VALUE_BYTES / 2;
       append();
-      nowMs += offset * 50L;
+      nowMs += offset * 5L;
 
       assertThat(log.read(offset, 1, log.endOffset()).sizeBytes()).isGreaterThan(VALUE_BYTES);
 
@@ -39,45 +38,15 @@ class TailReadTest {
   }
 
   @Test
-  void batchIsVerifiedAfterThreeSecondsAlthoughAppendsContinue() {
+  void batchIsVerifiedAfterThreePeriodsAlthoughAppendsContinue() {
     for (int i = 0; i < 30; i++) {
       append();
-      nowMs += 100;
+      nowMs += 10;
     }
     disk.flipBit(SEGMENT, VALUE_BYTES / 2, 0);
 
     assertThatThrownBy(() -> log.read(0, 1, log.endOffset()))
         .isInstanceOfSatisfying(DiskException.class, it -> assertThat(it.isCorrupt()).isTrue());
-  }
-
-  @Test
-  void rangeFromTheDeviceMayEndInsideABatch() {
-    appendAndReloadTheFirstBatches();
-
-    for (int offset = 0; offset < 20; offset++) {
-      assertThat(log.read(offset, 3 * VALUE_BYTES, log.endOffset()).from()).isEqualTo(offset);
-    }
-  }
-
-  @Test
-  void batchThatIsPartlyFromTheDeviceIsVerified() {
-    UncachedRange range = appendAndReloadTheFirstBatches();
-    disk.flipBit(SEGMENT, range.sizeBytes() - 1, 0);
-
-    assertThatThrownBy(() -> log.read(0, 20 * VALUE_BYTES, log.endOffset()))
-        .hasMessageContaining("checksum");
-  }
-
-  private UncachedRange appendAndReloadTheFirstBatches() {
-    for (int i = 0; i < 20; i++) {
-      append();
-    }
-    nowMs += 200;
-    disk.evictPages();
-    UncachedRange range = log.uncached(0, VALUE_BYTES).orElseThrow();
-    assertThat(range.sizeBytes() % (log.sizeBytes() / 20)).isPositive();
-    range.step();
-    return range;
   }
 
   private void append() {

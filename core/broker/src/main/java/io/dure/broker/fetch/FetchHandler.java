@@ -241,7 +241,7 @@ public final class FetchHandler implements Handler<FetchRequestData, FetchRespon
             isolation,
             brokersInRack(request.rackId()),
             acceptsEmptyBatch(request, context.version()));
-    var round = new PendingFetch(cluster, partitions, context.loop(), items, limits, builder, done);
+    var round = new PendingFetch(cluster, partitions, context, items, limits, builder, done);
     context.signals().whenAwaited(round::completeNow);
     round.start();
   }

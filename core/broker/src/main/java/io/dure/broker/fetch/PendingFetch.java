@@ -3,6 +3,7 @@ package io.dure.broker.fetch;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.broker.request.Cluster;
+import io.dure.broker.request.RequestContext;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.loop.ReadLane;
 import io.dure.runtime.partition.api.Partitions;
@@ -16,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -29,6 +31,10 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
  * about what it returns. If that yields fewer bytes than the consumer's minimum, the fetch watches
  * each partition for new records and rereads the partitions that changed, until there are enough
  * bytes, the deadline passes, or the client sends another request.
+ *
+ * <p>Cold partitions, whose records need a load, are passed over at first. If there are any, they
+ * are then read in order, up to the consumer's {@linkplain Partitions#readShares share} of the
+ * memory for loads. The response starts the loads of the next fetch.
  *
  * <pre>
  *   reading ── all read, enough or expired ─▶ done
@@ -75,6 +81,7 @@ public final class PendingFetch {
 
   private final Cluster cluster;
   private final Partitions partitions;
+  private final RequestContext context;
   private final Loop loop;
   private final Limits limits;
   private final FetchResponseBuilder builder;
@@ -85,6 +92,15 @@ public final class PendingFetch {
 
   /** The slots that may have records which are not in their outcome. */
   private final BitSet unread = new BitSet();
+
+  /** The limit of the response, which is lowered when loads begin. */
+  private long responseBytes;
+
+  /** Whether a read has passed over a cold partition, and no load has been allowed yet. */
+  private boolean needsLoads;
+
+  /** The consumer's share of the memory for loads; empty until they are allowed. */
+  private OptionalInt loadBytes = OptionalInt.empty();
 
   /** The size of the records in all outcomes. */
   private long foundBytes;
@@ -104,14 +120,16 @@ public final class PendingFetch {
   PendingFetch(
       Cluster cluster,
       Partitions partitions,
-      Loop loop,
+      RequestContext context,
       List<FetchItem> items,
       Limits limits,
       FetchResponseBuilder builder,
       Done done) {
     this.cluster = cluster;
     this.partitions = partitions;
-    this.loop = loop;
+    this.context = context;
+    this.loop = context.loop();
+    this.responseBytes = limits.maxBytes();
     this.limits = limits;
     this.builder = builder;
     this.done = done;
@@ -148,8 +166,13 @@ public final class PendingFetch {
 
   /** Reads the next slots whose limits fit. The first one gets the rest if its limit does not. */
   private void readFitting() {
-    long left = limits.maxBytes() - foundBytes;
     int first = hasRoom() ? unread.nextSetBit(0) : -1;
+    if (needsLoads) {
+      needsLoads = false;
+      loadBytes = OptionalInt.of(partitions.readShares().bytes());
+      responseBytes = Math.min(responseBytes, foundBytes + loadBytes.getAsInt());
+    }
+    long left = responseBytes - foundBytes;
     for (int i = first; i >= 0; i = unread.nextSetBit(i + 1)) {
       left += recordBytes(slots.get(i)); // the read replaces them
       int wanted = wantedBytes(slots.get(i));
@@ -163,7 +186,9 @@ public final class PendingFetch {
   }
 
   private boolean hasRoom() {
-    return foundBytes == 0 || (!isResponseFull && foundBytes < limits.maxBytes());
+    // The last bytes of a share are not worth a load that has not been read ahead.
+    long usableBytes = responseBytes - loadBytes.orElse(0) / 8;
+    return foundBytes == 0 || needsLoads || (!isResponseFull && foundBytes < usableBytes);
   }
 
   private int wantedBytes(Slot slot) {
@@ -182,20 +207,24 @@ public final class PendingFetch {
             item.lastFetchedEpoch(),
             limits.isolation(),
             limits.near(),
-            lane);
+            lane,
+            loadBytes.isPresent());
     partitions.read(
-        slot.partition.orElseThrow(), request, loop, outcome -> onRead(index, maxBytes, outcome));
+        slot.partition.orElseThrow(), request, loop, outcome -> onRead(index, request, outcome));
   }
 
-  private void onRead(int index, int maxBytes, ReadOutcome outcome) {
+  private void onRead(int index, ReadRequest request, ReadOutcome outcome) {
+    int maxBytes = request.maxBytes();
     Slot slot = slots.get(index);
     foundBytes -= recordBytes(slot);
     slot.outcome = Optional.of(outcome);
     foundBytes += recordBytes(slot);
-    boolean hasMore =
-        outcome instanceof ReadOutcome.Found found && found.slice().end() < visibleEnd(found);
+    boolean hasMore = hasMore(slot);
     if (maxBytes == ReadRequest.OFFSETS_ONLY) {
       unread.set(index, hasMore);
+    } else if (hasMore && sizeBytes(slot) == 0 && !request.mayLoad()) {
+      unread.set(index);
+      needsLoads = loadBytes.isEmpty();
     } else if (hasMore && maxBytes < wantedBytes(slot) && recordBytes(slot) > 0) {
       isResponseFull = true;
     }
@@ -260,6 +289,11 @@ public final class PendingFetch {
    */
   private boolean isFull(ReadOutcome.Found found) {
     return found.slice().sizeBytes() > 0 && found.slice().end() < visibleEnd(found);
+  }
+
+  private boolean hasMore(Slot slot) {
+    return slot.outcome.orElse(null) instanceof ReadOutcome.Found found
+        && found.slice().end() < visibleEnd(found);
   }
 
   private long visibleEnd(ReadOutcome.Found found) {
@@ -349,6 +383,8 @@ public final class PendingFetch {
     Map<FetchItem.Key, PartitionData> found = new LinkedHashMap<>();
     long left = limits.maxBytes();
     boolean first = true;
+    Map<Slot, Long> passed = new LinkedHashMap<>();
+    Map<Slot, Long> served = new LinkedHashMap<>();
     for (Slot slot : slots) {
       slot.watch.ifPresent(Watch::close);
       FetchItem.Key key = slot.item.key();
@@ -364,13 +400,35 @@ public final class PendingFetch {
         first &= recordBytes(slot) == 0;
         left -= sizeBytes;
       }
+      if (loadBytes.isPresent() && hasMore(slot)) {
+        var read = (ReadOutcome.Found) slot.outcome.orElseThrow();
+        (fits ? served : passed).put(slot, fits ? read.slice().end() : slot.item.offset());
+      }
       found.put(
           key,
           slot.outcome
               .map(o -> builder.of(key, o, fits, slot.watch.isPresent()))
               .orElseGet(() -> builder.unread(key)));
     }
+    passed.putAll(served); // sessions and clients move the partitions with records to the end
+    readAhead(passed);
     done.accept(found, builder);
+  }
+
+  /** Starts the loads of the next fetch, given its offsets in its order. */
+  private void readAhead(Map<Slot, Long> offsets) {
+    if (offsets.isEmpty()
+        || !partitions.readShares().onBehind(List.of(context.clientHost(), context.clientPort()))) {
+      return;
+    }
+    int left = Math.min(limits.maxBytes(), loadBytes.orElseThrow());
+    for (var next : offsets.entrySet()) {
+      int bytes = Math.min(left, wantedBytes(next.getKey()));
+      if (bytes > 0) {
+        partitions.readAhead(next.getKey().partition.orElseThrow(), next.getValue(), bytes, lane);
+      }
+      left -= bytes;
+    }
   }
 
   private static int sizeBytes(Slot slot) {

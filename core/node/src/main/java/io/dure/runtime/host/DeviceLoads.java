@@ -4,7 +4,6 @@ import io.dure.base.DiskException;
 import io.dure.log.files.Load;
 import io.dure.log.files.LoadNeeded;
 import io.dure.log.files.Loader;
-import io.dure.log.segment.UncachedRange;
 import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.loop.ReadLane;
 import java.util.HashMap;
@@ -23,17 +22,13 @@ import org.slf4j.LoggerFactory;
  * same load share it, so there are no more loads than readers. Confined to that loop.
  *
  * <p>A load's result is ignored if the segment has changed in the meantime. A walk of a segment
- * proceeds in steps of 4 MiB, between which other readers have their turn. If a load has no effect,
- * as on a failing device, the log is read directly for a second, so that the error is reported.
+ * proceeds in steps of 4 MiB, between which other readers have their turn.
  */
 public final class DeviceLoads {
   private static final Logger LOG = LoggerFactory.getLogger(DeviceLoads.class);
 
-  /**
-   * If loading records has no effect, as on a failing device, they are read directly for this long.
-   * A failed load is reported for the same time.
-   */
-  private static final int PAUSE_MS = 1_000;
+  /** A failed load is reported for this long. */
+  private static final int FAILURE_MS = 1_000;
 
   private final LoopContext context;
   private final GroupCommitLog owner;
@@ -43,7 +38,6 @@ public final class DeviceLoads {
   private final Map<Object, Set<Runnable>> running = new HashMap<>(0);
 
   private Optional<Object> lastNeeded = Optional.empty();
-  private long pausedUntilMs = Long.MIN_VALUE;
 
   DeviceLoads(LoopContext context, GroupCommitLog owner) {
     this.context = context;
@@ -64,7 +58,7 @@ public final class DeviceLoads {
   /**
    * Like {@link #attempt(Supplier)}.
    *
-   * @param isUrgent whether the load precedes those of clients, and does not yield to flushes
+   * @param isUrgent whether the load precedes those of clients
    */
   public <T> Optional<T> attempt(boolean isUrgent, Supplier<T> read) {
     return attempt(isUrgent, ReadLane::new, read);
@@ -88,24 +82,25 @@ public final class DeviceLoads {
     }
   }
 
-  /** Ends the current {@link #attempt} unless the records from {@code offset} are in memory. */
-  public void requireRecords(long offset, int maxBytes) {
-    owner
-        .log()
-        .uncached(offset, maxBytes)
-        .filter(_ -> context.clock().nowMs() >= pausedUntilMs)
-        .ifPresent(loader::require);
-  }
-
   /**
    * Returns whether the records from {@code offset} can be read now, outside an {@link #attempt}.
    */
   public boolean isInMemory(long offset, int maxBytes, boolean isUrgent) {
+    return isInMemory(offset, maxBytes, isUrgent, ReadLane::new);
+  }
+
+  /** Like {@link #isInMemory(long, int, boolean)}, for one of the reads of a request. */
+  public boolean isInMemory(long offset, int maxBytes, ReadLane lane) {
+    return isInMemory(offset, maxBytes, false, () -> lane);
+  }
+
+  private boolean isInMemory(long offset, int maxBytes, boolean isUrgent, Supplier<ReadLane> lane) {
     try {
       return attempt(
               isUrgent,
+              lane,
               () -> {
-                requireRecords(offset, maxBytes);
+                owner.log().prepareRead(offset, maxBytes);
                 return true;
               })
           .isPresent();
@@ -125,7 +120,7 @@ public final class DeviceLoads {
   }
 
   boolean isIdle() {
-    return running.isEmpty() && context.clock().nowMs() >= pausedUntilMs;
+    return running.isEmpty();
   }
 
   /** Queues each step of a load behind the work of other readers. */
@@ -145,7 +140,7 @@ public final class DeviceLoads {
     void submit() {
       FlushQueue threads = load.isLong() ? context.backgroundTasks() : context.reads();
       Runnable step = () -> catching(() -> isFinished = load.step());
-      if (isUrgent) {
+      if (isUrgent || load.isBrief()) {
         threads.submitFirst(step, context.loop(), this::onStep);
       } else {
         lane.submit(threads, step, context.loop(), () -> context.loop().runPaced(this::onStep));
@@ -170,15 +165,13 @@ public final class DeviceLoads {
       }
       failure.ifPresent(cause -> {
         loader.onFailure(load, cause);
-        context.loop().schedule(PAUSE_MS, () -> loader.forget(cause));
+        context.loop().schedule(FAILURE_MS, () -> loader.forget(cause));
       });
-      if (load instanceof UncachedRange range && !range.isLoaded()) {
-        pausedUntilMs = context.clock().nowMs() + PAUSE_MS;
-      }
       Set<Runnable> waiters = Objects.requireNonNull(running.remove(load.key()));
       lastNeeded = lastNeeded.filter(running::containsKey);
       owner.endWork(); // may close the log
       waiters.forEach(Runnable::run); // now, because the next load could displace the result
+      load.release();
     }
   }
 }

@@ -65,6 +65,7 @@ public final class GroupCommitLog {
     this.log = opened.log();
     this.durability = new DurabilityHost(context.durability(), opened, owner);
     log.setClock(context.clock()::nowMs);
+    log.setReadMemory(context.readMemory());
     log.files().useCache(context.indexes());
   }
 

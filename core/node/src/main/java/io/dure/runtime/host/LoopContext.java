@@ -3,6 +3,7 @@ package io.dure.runtime.host;
 import io.dure.base.Clock;
 import io.dure.base.Disk;
 import io.dure.base.NodeId;
+import io.dure.log.files.ReadMemory;
 import io.dure.log.index.IndexCache;
 import io.dure.log.index.LogFiles;
 import io.dure.memory.MemoryBudget;
@@ -49,6 +50,7 @@ public record LoopContext(
     NewDirectories newDirectories,
     FileReaper reaper,
     IndexCache indexes,
+    ReadMemory readMemory,
     MemoryBudget tailBytes,
     ReplicationThrottle replicationThrottle,
     DiskSpaceGuard diskSpace,

@@ -11,6 +11,7 @@ import io.dure.metadata.TopicOwner.Action;
 import io.dure.model.Traffic;
 import io.dure.rpc.CorruptRange;
 import io.dure.runtime.durability.WriteBacklog;
+import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.MetadataView;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.loop.ReadLane;
@@ -35,6 +36,7 @@ import io.dure.runtime.partition.api.Partitions.ReadOutcome;
 import io.dure.runtime.partition.api.Partitions.ReadRequest;
 import io.dure.runtime.partition.api.Partitions.TxnWriter;
 import io.dure.runtime.partition.api.Partitions.Watch;
+import io.dure.runtime.partition.api.ReadShares;
 import io.dure.runtime.partition.api.RemoteLogs;
 import io.dure.runtime.partition.append.PartitionAppends;
 import io.dure.runtime.partition.append.TransactionalAppends;
@@ -70,6 +72,7 @@ public final class PartitionRouter implements Partitions {
   private final List<LoopReplicas> replicasByLoop;
   private final MetadataView metadata;
   private final ConcurrentHashMap<String, LeadershipListener> listeners;
+  private final ReadShares readShares;
 
   public PartitionRouter(
       List<LoopReplicas> replicasByLoop,
@@ -78,6 +81,8 @@ public final class PartitionRouter implements Partitions {
     this.replicasByLoop = replicasByLoop;
     this.metadata = metadata;
     this.listeners = listeners;
+    LoopContext context = replicasByLoop.getFirst().context();
+    this.readShares = new ReadShares(context.readMemory().capacity(), context.clock()::nowMs);
   }
 
   /**
@@ -425,6 +430,17 @@ public final class PartitionRouter implements Partitions {
   public void read(
       PartitionId partition, ReadRequest request, Executor caller, Consumer<ReadOutcome> done) {
     ownerOf(partition).loop().runPaced(() -> readNow(partition, request, caller, done));
+  }
+
+  @Override
+  public void readAhead(PartitionId partition, long offset, int maxBytes, ReadLane lane) {
+    onServedReplica(
+        partition, (_, host) -> PartitionReads.readAhead(host, offset, maxBytes, lane), () -> {});
+  }
+
+  @Override
+  public ReadShares readShares() {
+    return readShares;
   }
 
   private void readNow(

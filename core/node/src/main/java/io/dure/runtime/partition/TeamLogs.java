@@ -138,7 +138,7 @@ final class TeamLogs {
     try {
       loads
           .attempt(() -> {
-            loads.requireRecords(log.startOffset(), 1);
+            log.prepareRead(log.startOffset(), 1);
             return log.hiddenBytes();
           })
           .ifPresent(bytes -> hidden.put(host, Hidden.of(log, bytes)));

@@ -65,6 +65,17 @@ final class DirectFile implements StoredFile {
     }
   }
 
+  /** Reads blocks with one direct read. Returns -1 if the file system does not support it. */
+  static int read(Path path, long position, ByteBuffer blocks) throws IOException {
+    Optional<FileChannel> direct = channel(path, StandardOpenOption.READ);
+    if (direct.isEmpty()) {
+      return -1;
+    }
+    try (FileChannel channel = direct.get()) {
+      return channel.read(blocks, position);
+    }
+  }
+
   /**
    * Returns the direct I/O option. It is looked up by name, because the compiler warns about any
    * other use of this JDK class, and warnings fail the build.

@@ -8,16 +8,12 @@ import io.dure.base.DiskFile;
 import io.dure.base.FileSink;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.IntSupplier;
 
 /**
@@ -88,49 +84,13 @@ record OpenFile(String name, Path path, FileChannel channel, IntSupplier blockBy
     }
   }
 
-  /** Maps the range without accessing it, which is the JDK's only way to query the page cache. */
   @Override
-  public boolean isCached(long position, long count) {
-    try (Arena mapping = Arena.ofConfined()) {
-      long inFile = Math.min(count, channel.size() - position);
-      return inFile <= 0
-          || channel.map(FileChannel.MapMode.READ_ONLY, position, inFile, mapping).isLoaded();
-    } catch (IOException | UncheckedIOException | UnsupportedOperationException unknown) {
-      return true;
-    }
-  }
-
-  /**
-   * Maps the range, but only if it is in the page cache: a device error during an access to a
-   * mapping would stop the process instead of failing the read.
-   */
-  @Override
-  public <T> T readSparsely(long position, long count, Function<Reader, T> task) {
-    try (Arena arena = Arena.ofConfined()) {
-      Optional<MemorySegment> pages = mapIfCached(position, count, arena);
-      return task.apply(pages.isPresent() ? readerOf(pages.get(), position) : this::read);
-    }
-  }
-
-  private Optional<MemorySegment> mapIfCached(long position, long count, Arena arena) {
+  public int readBlocks(long position, ByteBuffer target) {
     try {
-      // Mapping a range beyond the end would extend the file.
-      return position + count > channel.size()
-          ? Optional.empty()
-          : Optional.of(channel.map(FileChannel.MapMode.READ_ONLY, position, count, arena))
-              .filter(MemorySegment::isLoaded);
-    } catch (IOException | UncheckedIOException | UnsupportedOperationException _) {
-      // Mapping only saves system calls. An ordinary read reports a real fault of the file.
-      return Optional.empty();
+      return target.isDirect() ? DirectFile.read(path, position, target) : -1;
+    } catch (IOException _) {
+      return -1;
     }
-  }
-
-  private static Reader readerOf(MemorySegment pages, long start) {
-    return (position, target) -> {
-      int count = target.remaining();
-      target.put(pages.asSlice(position - start, count).asByteBuffer());
-      return count;
-    };
   }
 
   @Override

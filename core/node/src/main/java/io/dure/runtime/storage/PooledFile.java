@@ -8,7 +8,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * A file of a {@link DescriptorPool}. It may lose its descriptor between two calls.
@@ -70,14 +69,20 @@ final class PooledFile implements DiskFile {
     }
   }
 
+  /** The read opens the name, so it counts only if that was this file's until the end. */
   @Override
-  public <T> T readSparsely(long position, long count, Function<Reader, T> task) {
+  public int readBlocks(long position, ByteBuffer target) {
     DiskFile file = begin();
     try {
-      return file.readSparsely(position, count, task);
+      int count = isPooled() ? file.readBlocks(position, target) : -1;
+      return isPooled() ? count : -1;
     } finally {
       end();
     }
+  }
+
+  private synchronized boolean isPooled() {
+    return state == State.POOLED;
   }
 
   @Override
@@ -140,16 +145,6 @@ final class PooledFile implements DiskFile {
         endChange();
       }
     };
-  }
-
-  @Override
-  public boolean isCached(long position, long count) {
-    DiskFile file = begin();
-    try {
-      return file.isCached(position, count);
-    } finally {
-      end();
-    }
   }
 
   @Override

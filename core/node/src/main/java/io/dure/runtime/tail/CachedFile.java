@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.Function;
+import java.util.function.Consumer;
 
 /**
  * A segment file together with those of its parts that are in a {@link TailCache}. They stay there
@@ -118,8 +118,12 @@ final class CachedFile implements TailCachedFile {
     return Math.max(file.size(), last == null ? 0 : last.getValue().end());
   }
 
+  /** Readers ask this before they read, so it also tells the pool how far they are behind. */
   @Override
   public boolean holds(long position, long count) {
+    if (position >= firstCached) {
+      pool.onRead(readers, chunkAt(position));
+    }
     for (long at = position; at < position + count; ) {
       Optional<Chunk> chunk = chunkAt(at);
       if (chunk.isEmpty()) {
@@ -130,22 +134,15 @@ final class CachedFile implements TailCachedFile {
     return true;
   }
 
-  /** Readers ask this before they read, so it also tells the pool how far they are behind. */
   @Override
-  public boolean isCached(long position, long count) {
-    if (position >= firstCached) {
-      pool.onRead(readers, chunkAt(position));
+  public boolean lend(long position, long limit, Consumer<ByteBuffer> reader) {
+    Optional<Chunk> chunk = chunkAt(position).filter(Chunk::retain);
+    try {
+      chunk.ifPresent(it -> reader.accept(it.slice(position, Math.min(limit, it.end()))));
+    } finally {
+      chunk.ifPresent(Chunk::release);
     }
-    long limit = position + count;
-    for (long at = position; at < limit; ) {
-      Optional<Chunk> chunk = chunkAt(at);
-      long next = chunk.isPresent() ? chunk.get().end() : endOfGap(at, limit);
-      if (chunk.isEmpty() && !file.isCached(at, next - at)) {
-        return false;
-      }
-      at = next;
-    }
-    return true;
+    return chunk.isPresent();
   }
 
   @Override
@@ -170,11 +167,12 @@ final class CachedFile implements TailCachedFile {
     return (int) (at - position);
   }
 
+  /** Declines a range with cached bytes, because they may not be in the file yet. */
   @Override
-  public <T> T readSparsely(long position, long count, Function<Reader, T> task) {
-    boolean isInFile =
-        chunkAt(position).isEmpty() && endOfGap(position, position + count) == position + count;
-    return isInFile ? file.readSparsely(position, count, task) : task.apply(this::read);
+  public int readBlocks(long position, ByteBuffer target) {
+    long limit = position + target.remaining();
+    boolean isInFile = chunkAt(position).isEmpty() && endOfGap(position, limit) == limit;
+    return isInFile ? file.readBlocks(position, target) : -1;
   }
 
   @Override

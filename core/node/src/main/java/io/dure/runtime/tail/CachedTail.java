@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
+import java.util.function.Consumer;
 
 /**
  * A {@link BufferedTail} in the memory of a {@link TailCache}. The event loop appends, a flush
@@ -28,9 +28,8 @@ import java.util.function.Function;
  *       direct writes do not begin during a repair. They could otherwise restore older bytes.
  *   <li>A write is repeated through the page cache only if the system declines it. Repeating other
  *       failures would hide a failing device.
- *   <li>Checksums are verified on the first read from the file, because a racing readahead can
- *       leave stale pages. A response that was prepared before its records left the cache is not
- *       verified.
+ *   <li>Checksums are verified whenever bytes are read from the file, because a racing readahead
+ *       can leave stale pages.
  * </ul>
  */
 final class CachedTail implements BufferedTail {
@@ -305,17 +304,17 @@ final class CachedTail implements BufferedTail {
   }
 
   @Override
-  public <T> T readSparsely(long position, long count, Function<Reader, T> task) {
-    return file.readSparsely(position, count, task);
+  public int readBlocks(long position, ByteBuffer target) {
+    return file.readBlocks(position, target);
+  }
+
+  @Override
+  public boolean lend(long position, long limit, Consumer<ByteBuffer> reader) {
+    return file.lend(position, limit, reader);
   }
 
   @Override
   public long transferTo(long position, long count, WritableByteChannel target) {
     return file.transferTo(position, count, target);
-  }
-
-  @Override
-  public boolean isCached(long position, long count) {
-    return file.isCached(position, count);
   }
 }

@@ -3,6 +3,7 @@ package io.dure.runtime.partition;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.log.PartitionLog;
+import io.dure.log.files.ReadMemory;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.quorum.Quorum;
@@ -74,6 +75,14 @@ public final class NodeProbe {
         .flatMap(loopReplicas -> loopReplicas.hosts().stream())
         .filter(host -> host.id().equals(partition))
         .findFirst();
+  }
+
+  /** Displaces all records that the node has loaded. */
+  public static void evictLoads(Node node) {
+    ReadMemory memory = node.replicasByLoop().getFirst().context().readMemory();
+    for (int i = 0; i < 5; i++) {
+      memory.take(memory.capacity() / 4).ifPresent(ReadMemory.Buffer::unpin);
+    }
   }
 
   /** Receives a replica's log. */

@@ -30,7 +30,7 @@ class ChunkPoolTest {
       append(CHUNK);
       tail.flush();
       if (isReadBehind) {
-        tail.isCached(Math.max(0, end - 6 * CHUNK), 1);
+        tail.holds(Math.max(0, end - 6 * CHUNK), 1);
       }
       pass(pauseMs);
     }
@@ -57,7 +57,7 @@ class ChunkPoolTest {
     isReadBehind = false;
     for (int i = 0; i < 100; i++) {
       write(1, 10);
-      assertThat(tail.isCached(end - CHUNK, CHUNK)).isTrue();
+      assertThat(tail.holds(end - CHUNK, CHUNK)).isTrue();
     }
     assertThat(spare.lentBytes()).isZero();
   }
@@ -70,7 +70,7 @@ class ChunkPoolTest {
     isReadBehind = false;
     write(20, 10);
     assertThat(other.holds(0, 1)).isFalse();
-    other.isCached(0, 1);
+    other.holds(0, 1);
     write(100, 10);
     assertThat(spare.lentBytes()).isZero();
   }

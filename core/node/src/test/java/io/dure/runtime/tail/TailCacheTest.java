@@ -216,11 +216,10 @@ class TailCacheTest {
       append(tail, end, end + 2_000);
       tail.flush();
     }
-    disk.cacheOnlyReads();
     assertThat(read(tail, 15_000, 20_000)).isEqualTo(content(15_000, 20_000));
     assertThat(disk.bytesRead("a").isEmpty()).isTrue();
-    assertThat(tail.isCached(15_000, 5_000)).isTrue();
-    assertThat(tail.isCached(10_000, 10_000)).isFalse();
+    assertThat(tail.holds(15_000, 5_000)).isTrue();
+    assertThat(tail.holds(10_000, 10_000)).isFalse();
     assertThat(sent(tail, 0, 20_000)).isEqualTo(content(0, 20_000));
   }
 

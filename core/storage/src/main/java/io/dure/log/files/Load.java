@@ -18,10 +18,18 @@ public interface Load {
   /** Gives the result to the log, unless it is outdated. Runs on the log's event loop. */
   void complete();
 
+  /** Called last, when the reads that waited for the load have been repeated. */
+  default void release() {}
+
   /**
    * Returns whether a step can take so long that it must not occupy a thread for clients' reads.
    */
   default boolean isLong() {
+    return false;
+  }
+
+  /** Returns whether the load will hardly need the device, and should precede those that do. */
+  default boolean isBrief() {
     return false;
   }
 

@@ -32,6 +32,10 @@ public final class Loader {
     return with(false, step);
   }
 
+  public boolean isDeferring() {
+    return defers;
+  }
+
   private <T> T with(boolean deferring, Supplier<T> step) {
     boolean before = defers;
     defers = deferring;
@@ -63,6 +67,7 @@ public final class Loader {
       isFinished = load.step();
     }
     load.complete();
+    load.release();
   }
 
   /** Keeps the failure of a deferred load for the next read that needs it. */

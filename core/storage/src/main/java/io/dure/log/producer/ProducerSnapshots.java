@@ -5,9 +5,7 @@ import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.log.files.FileRemover;
 import io.dure.log.files.Load;
-import io.dure.log.files.Loader;
 import io.dure.log.index.LogFiles;
-import io.dure.log.segment.UncachedRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -226,7 +224,10 @@ public final class ProducerSnapshots {
               disk.openExisting(path)
                   .ifPresent(file -> {
                     try (file) {
-                      Loader.run(new UncachedRange(file, 0, (int) file.size()));
+                      var discarded = ByteBuffer.allocate(64 << 10);
+                      for (long at = 0; at < file.size(); at += discarded.capacity()) {
+                        file.read(at, discarded.clear());
+                      }
                     }
                   });
             } catch (DiskException _) {

@@ -6,7 +6,6 @@ import io.dure.log.format.BatchCheck;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.EpochHistory;
 import java.nio.ByteBuffer;
-import java.util.function.Supplier;
 
 /**
  * Iterates over the batch headers (and complete transaction markers) of a segment file between two
@@ -32,16 +31,7 @@ public final class BatchCursor {
   /** See {@link #verifyIfNearStart}. */
   private static final int NEAR_START_BYTES = 1 << 20;
 
-  /** From this size on, a read for each header is also cheaper than mapping the pages around it. */
-  private static final int HUGE_BATCH_BYTES = 32 << 10;
-
-  /** A mapping must replace at least this many reads. */
-  private static final int MIN_MAPPED_BATCHES = 16;
-
-  private static final int MAX_MAPPED_BYTES = 8 << 20;
-
   private final DiskFile file;
-  private DiskFile.Reader headers;
   private final long start;
   private final long limit;
   private ByteBuffer chunk = ByteBuffer.allocate(0);
@@ -60,7 +50,6 @@ public final class BatchCursor {
    */
   public BatchCursor(DiskFile file, long start, long limit, long baseOffset) {
     this.file = file;
-    this.headers = file::read;
     this.start = start;
     this.limit = limit;
     this.position = start;
@@ -69,13 +58,13 @@ public final class BatchCursor {
     this.nextOffset = baseOffset;
   }
 
-  /**
-   * Creates a cursor at an index entry, which contains the last offset (inclusive) of its batch.
-   */
-  static BatchCursor atIndexEntry(DiskFile file, long start, long limit, long lastOffset) {
-    var cursor = new BatchCursor(file, start, limit, 0);
-    cursor.fill(FIRST_READ_BYTES);
-    cursor.nextOffset = lastOffset - BatchFormat.lastOffsetDelta(cursor.chunk, 0);
+  /** Creates a cursor before the batch at {@code start}. */
+  static BatchCursor at(DiskFile file, BatchStart start, long limit) {
+    var cursor = new BatchCursor(file, start.position(), limit, start.offset());
+    if (start.isIndexEntry()) {
+      cursor.fill(FIRST_READ_BYTES);
+      cursor.nextOffset -= start.offsetDelta(cursor.chunk, 0);
+    }
     return cursor;
   }
 
@@ -114,36 +103,6 @@ public final class BatchCursor {
     throw corrupt(file, limit, "ends before offset " + offset);
   }
 
-  /**
-   * Runs a task that advances this cursor by up to {@code bytes}. If the following batches resemble
-   * the current one, their headers are read in the cheapest way for that size.
-   */
-  public <T> T walk(int bytes, Supplier<T> task) {
-    long batchBytes = next - position;
-    long count =
-        Math.min(limit - next, Math.min(bytes, MAX_MAPPED_BYTES) + BatchFormat.HEADER_BYTES);
-    if (batchBytes < LARGE_BATCH_BYTES
-        || batchBytes >= HUGE_BATCH_BYTES
-        || count < MIN_MAPPED_BATCHES * batchBytes) {
-      return task.get();
-    }
-    long end = next + count;
-    DiskFile.Reader plain = headers;
-    try {
-      return file.readSparsely(
-          next,
-          count,
-          mapped -> {
-            headers =
-                (from, target) ->
-                    (from + target.remaining() <= end ? mapped : plain).read(from, target);
-            return task.get();
-          });
-    } finally {
-      headers = plain;
-    }
-  }
-
   private boolean isBuffered(long end) {
     return end <= chunkStart + chunk.limit();
   }
@@ -153,7 +112,7 @@ public final class BatchCursor {
     if (chunk.capacity() < size) {
       chunk = ByteBuffer.allocate(size);
     }
-    headers.read(position, chunk.clear().limit(size));
+    file.read(position, chunk.clear().limit(size));
     chunk.flip();
     chunkStart = position;
     if (chunk.limit() < BatchFormat.HEADER_BYTES) {
@@ -253,7 +212,7 @@ public final class BatchCursor {
       return BatchFormat.baseOffset(chunk, (int) (next - chunkStart)) == nextOffset;
     }
     ByteBuffer following = ByteBuffer.allocate(Long.BYTES);
-    return headers.read(next, following) == Long.BYTES
+    return file.read(next, following) == Long.BYTES
         && BatchFormat.baseOffset(following, 0) == nextOffset;
   }
 

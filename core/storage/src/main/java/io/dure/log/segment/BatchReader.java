@@ -5,6 +5,7 @@ import io.dure.log.format.BatchCheck;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.EpochHistory;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 
 /** Reads and verifies the complete batches of a segment file sequentially. */
 public final class BatchReader {
@@ -29,6 +30,16 @@ public final class BatchReader {
     this.limit = limit;
     this.offset = offset;
     this.history = history;
+  }
+
+  /** Passes each batch of a slice to {@code intact} after it has been verified. */
+  public static void verify(LogSlice slice, EpochHistory history, Consumer<ByteBuffer> intact) {
+    int start = (int) slice.position();
+    var batches =
+        new BatchReader(slice.file(), start, start + slice.sizeBytes(), slice.from(), history);
+    while (batches.hasMore()) {
+      intact.accept(batches.next());
+    }
   }
 
   public boolean hasMore() {

@@ -10,48 +10,33 @@ import io.dure.log.index.IndexReader;
  * KiB. With each, the time index gets one if the largest timestamp has increased.
  */
 public record IndexSearch(long base, IndexReader offsets, IndexReader times) {
-  private static final int USUAL_MAX_BATCH_BYTES = 1 << 20;
-
-  /** Returns the position of a batch at or before the batch that contains {@code offset}. */
-  int positionBefore(long offset) {
-    IndexPage page = offsets.pageOf(IndexField.OFFSET, offset - base);
-    int entry = page.floor(IndexField.OFFSET, offset - base);
-    return entry < 0 ? 0 : (int) page.get(IndexField.POSITION, entry);
-  }
-
-  /**
-   * Returns a position that a read does not pass: its first batch starts at or before the next
-   * entry, and ends at or before the one after it. Entries that are not in the page are estimated.
-   */
-  long endOfRead(long offset, int maxBytes, int intervalBytes) {
-    IndexPage page = offsets.pageOf(IndexField.OFFSET, offset - base);
-    int entry = page.floor(IndexField.OFFSET, offset - base);
-    if (entry + 2 >= page.end()) {
-      long last = page.end() == 0 ? 0 : page.get(IndexField.POSITION, page.end() - 1);
-      return last + intervalBytes + Math.max(maxBytes, USUAL_MAX_BATCH_BYTES);
-    }
-    return Math.max(
-        page.get(IndexField.POSITION, entry + 1) + maxBytes,
-        page.get(IndexField.POSITION, entry + 2));
-  }
-
-  /**
-   * Returns a cursor that starts at {@link #positionBefore}, where the index entry provides the
-   * expected offset.
-   */
-  public BatchCursor cursorBefore(long offset, DiskFile batches, int sizeBytes) {
+  /** Returns a batch at or before the batch that contains {@code offset}. */
+  BatchStart startBefore(long offset) {
     if (offset > base) {
       IndexPage page = offsets.pageOf(IndexField.OFFSET, offset - base);
       int entry = page.floor(IndexField.OFFSET, offset - base);
       if (entry >= 0) {
-        return BatchCursor.atIndexEntry(
-            batches,
-            page.get(IndexField.POSITION, entry),
-            sizeBytes,
-            base + page.get(IndexField.OFFSET, entry));
+        int position = (int) page.get(IndexField.POSITION, entry);
+        return new BatchStart(position, base + page.get(IndexField.OFFSET, entry), true);
       }
     }
-    return new BatchCursor(batches, 0, sizeBytes, base);
+    return BatchStart.of(0, base);
+  }
+
+  /**
+   * Returns the last entry's position up to {@code wantedEnd}, but at least one after the batch
+   * that contains {@code offset}. Returns {@code wantedEnd} if that entry is in another page.
+   */
+  long endOfLoad(long offset, long wantedEnd) {
+    IndexPage page = offsets.pageOf(IndexField.OFFSET, offset - base);
+    int afterBatch = page.floor(IndexField.OFFSET, offset - base) + 2;
+    int entry = Math.max(afterBatch, page.floor(IndexField.POSITION, wantedEnd));
+    return entry + 1 < page.end() ? page.get(IndexField.POSITION, entry) : wantedEnd;
+  }
+
+  /** Returns a cursor that starts at {@link #startBefore}. */
+  public BatchCursor cursorBefore(long offset, DiskFile batches, int sizeBytes) {
+    return BatchCursor.at(batches, startBefore(offset), sizeBytes);
   }
 
   /** Returns an offset before which no record has a timestamp at or after {@code timestampMs}. */

@@ -24,6 +24,11 @@ public record LogSlice(
     return new LogSlice(NoFile.INSTANCE, 0, 0, offset, offset);
   }
 
+  /** Returns the same batches, to be read through another view of the file. */
+  public LogSlice in(DiskFile view) {
+    return new LogSlice(view, position, sizeBytes, from, end, mayHaveEmptyBatches);
+  }
+
   /** Copies the batches to the heap. */
   public ByteBuffer bytes() {
     ByteBuffer bytes = ByteBuffer.allocate(sizeBytes);

@@ -3,7 +3,6 @@ package io.dure.log.segment;
 import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.log.format.BatchFormat;
-import io.dure.log.format.EpochHistory;
 import io.dure.log.index.IndexFile;
 import io.dure.log.index.IndexKind;
 import io.dure.log.index.LogFiles;
@@ -324,9 +323,21 @@ public final class Segment {
     readCheck.advanceTime(nowMs, sizeBytes);
   }
 
-  /** See {@link ReadCheck#verify}. */
-  public void verify(LogSlice slice, EpochHistory history) {
-    readCheck.verify(slice, history);
+  public ReadCheck readCheck() {
+    return readCheck;
+  }
+
+  /** Returns whether a range is in the tail cache or trusted, and so needs no verification. */
+  public boolean isTrusted(long from, long to) {
+    long end = Math.min(to, readCheck.trustedFrom());
+    return from >= end || (file() instanceof TailCachedFile it && it.holds(from, end - from));
+  }
+
+  /** Returns false if no range {@linkplain #isTrusted is trusted}. Opens no file. */
+  public boolean mayBeTrusted() {
+    return readCheck.trustedFrom() < sizeBytes
+        || tail.isPresent()
+        || file.filter(TailCachedFile.class::isInstance).isPresent();
   }
 
   boolean hasSpare() {
@@ -407,36 +418,27 @@ public final class Segment {
     allocatedBytes = sizeBytes;
   }
 
-  /** Returns the position from which to scan for the batch that contains {@code offset}. */
-  public int positionBefore(long offset, LogSettings settings) {
-    return sizeBytes <= settings.indexIntervalBytes()
-        ? 0
-        : indexes.forRead(settings).search().positionBefore(offset);
+  /** Returns a batch at or before the batch that contains {@code offset}. */
+  public BatchStart startBefore(long offset, LogSettings settings) {
+    return offset <= base || sizeBytes <= settings.indexIntervalBytes()
+        ? BatchStart.of(0, base)
+        : indexes.forRead(settings).search().startBefore(offset);
   }
 
-  /** Returns the range that a read from {@code offset} covers, unless all of it is in memory. */
-  public Optional<UncachedRange> uncached(long offset, int maxBytes, LogSettings settings) {
-    int from = offset <= base ? 0 : positionBefore(offset, settings);
-    long end =
-        sizeBytes <= (long) from + maxBytes + BatchCursor.MAX_READ_BYTES
-            ? sizeBytes
-            : indexes
-                .forRead(settings)
-                .search()
-                .endOfRead(offset, maxBytes, settings.indexIntervalBytes());
-    int count = (int) Math.min(sizeBytes - from, end + BatchCursor.MAX_READ_BYTES - from);
-    if (count <= 0 || file().isCached(from, count)) {
-      return Optional.empty();
-    }
-    readCheck.onUncached(from + count);
-    return Optional.of(new UncachedRange(file(), from, count));
+  /** Returns where to end a load from {@code offset}, preferably between two batches. */
+  public long endOfLoad(long offset, long wantedEnd, LogSettings settings) {
+    return wantedEnd >= sizeBytes || sizeBytes <= settings.indexIntervalBytes()
+        ? sizeBytes
+        : indexes.forRead(settings).search().endOfLoad(offset, wantedEnd);
   }
 
   /** Returns a cursor that starts at or before the batch that contains {@code offset}. */
   public BatchCursor cursorBefore(long offset, LogSettings settings) {
-    return offset <= base || sizeBytes <= settings.indexIntervalBytes()
-        ? cursorAt(0, base)
-        : indexes.forRead(settings).search().cursorBefore(offset, file(), sizeBytes);
+    return cursorAt(startBefore(offset, settings));
+  }
+
+  public BatchCursor cursorAt(BatchStart start) {
+    return BatchCursor.at(file(), start, sizeBytes);
   }
 
   /**

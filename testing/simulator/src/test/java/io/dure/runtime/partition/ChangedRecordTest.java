@@ -26,20 +26,10 @@ class ChangedRecordTest {
 
   /** Another reader, or the readahead, may have brought the changed bytes into the page cache. */
   @ParameterizedTest
-  @CsvSource({
-    "200, false, true",
-    "200, true, true",
-    "5000, false, true",
-    "5000, true, true",
-    "5000, false, false",
-    "5000, true, false"
-  })
-  void changedRecordIsRepairedInsteadOfServed(int ageMs, boolean wasRead, boolean isEvicted) {
+  @CsvSource({"200, true", "5000, true", "5000, false"})
+  void changedRecordIsRepairedInsteadOfServed(int ageMs, boolean isEvicted) {
     write(3);
     cluster.runForMs(ageMs);
-    if (wasRead) {
-      assertThat(client.values(leader, partition)).isEqualTo(VALUES);
-    }
     changeSecondRecord();
     if (isEvicted) {
       cluster.disk(leader).evictPages();
@@ -49,6 +39,17 @@ class ChangedRecordTest {
 
     assertThat(errorAt(0)).contains(WireError.KAFKA_STORAGE_ERROR);
     cluster.runForMs(1_000);
+
+    assertThat(client.values(leader, partition)).isEqualTo(VALUES);
+  }
+
+  @Test
+  void loadedRecordIsServedAsItWasVerified() {
+    write(3);
+    cluster.runForMs(5_000);
+    assertThat(client.values(leader, partition)).isEqualTo(VALUES);
+
+    changeSecondRecord();
 
     assertThat(client.values(leader, partition)).isEqualTo(VALUES);
   }

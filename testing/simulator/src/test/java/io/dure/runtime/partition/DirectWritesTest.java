@@ -155,8 +155,7 @@ class DirectWritesTest {
   void oldRecordsAreLoadedOutsideTheEventLoop() {
     start(1, Map.of());
     commit(200, 100);
-    cluster.disk(leader).cacheOnlyReads();
-    assertThat(completesInOneTurn(committed.size() - 20)).as("a read at the end").isTrue();
+    assertThat(completesInOneTurn(committed.size() - 1)).as("a read at the end").isTrue();
     assertThat(directLogs()).isOne();
     assertThat(completesInOneTurn(50)).as("the first read of old records").isFalse();
     assertThat(directLogs()).isOne();
@@ -167,7 +166,6 @@ class DirectWritesTest {
   void readerOfTheLeadersLogWaitsForTheDevice() {
     start(1, Map.of());
     commit(200, 100);
-    cluster.disk(leader).cacheOnlyReads();
     List<String> steps = new ArrayList<>();
     LogReading.Reader reader =
         log -> {
@@ -190,7 +188,6 @@ class DirectWritesTest {
   void lookupByTimeLoadsItsRecordsOutsideTheEventLoop() {
     start(1, Map.of());
     commit(200, 100);
-    cluster.disk(leader).cacheOnlyReads();
     Partitions partitions = cluster.node(leader).partitions();
     var outcome = new SimClient.Pending<Partitions.LocateOutcome>();
     var immediate = new AtomicBoolean();
@@ -212,7 +209,14 @@ class DirectWritesTest {
     Partitions partitions = cluster.node(leader).partitions();
     var request =
         new Partitions.ReadRequest(
-            offset, 1_000, -1, -1, Partitions.Isolation.READ_UNCOMMITTED, Set.of(), new ReadLane());
+            offset,
+            1_000,
+            -1,
+            -1,
+            Partitions.Isolation.READ_UNCOMMITTED,
+            Set.of(),
+            new ReadLane(),
+            true);
     var outcome = new SimClient.Pending<ReadOutcome>();
     var immediate = new AtomicBoolean();
     partitions

@@ -65,7 +65,14 @@ class FetchFromFollowerTest {
         from,
         partition,
         new ReadRequest(
-            offset, 1 << 20, leaderEpoch, -1, Isolation.READ_UNCOMMITTED, near, new ReadLane()));
+            offset,
+            1 << 20,
+            leaderEpoch,
+            -1,
+            Isolation.READ_UNCOMMITTED,
+            near,
+            new ReadLane(),
+            true));
   }
 
   private void assertRedirectedToLeader(ReadOutcome outcome) {

@@ -38,7 +38,7 @@ class StaleTiersTest extends TierScenario {
 
     var request =
         new Partitions.ReadRequest(
-            0, 100, -1, -1, Isolation.READ_UNCOMMITTED, Set.of(follower), new ReadLane());
+            0, 100, -1, -1, Isolation.READ_UNCOMMITTED, Set.of(follower), new ReadLane(), true);
     var outcome = new SimClient.Pending<ReadOutcome>();
     partitionsOf(follower).read(id(), request, Runnable::run, outcome);
     site.await("the response", outcome::isDone);

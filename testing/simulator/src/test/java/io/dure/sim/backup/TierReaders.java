@@ -144,7 +144,8 @@ final class TierReaders {
             -1,
             isolation,
             broker.filter(_ -> rng.below(3) == 0).map(it -> Set.of(it.sim().id())).orElse(Set.of()),
-            new ReadLane());
+            new ReadLane(),
+            true);
     return this.<Fetched>call(
             broker,
             (sim, done) ->

@@ -98,18 +98,22 @@ final class FeatureScenarios {
     requests.send(ApiKeys.SHARE_GROUP_DESCRIBE);
     var fetched =
         (ShareFetchResponseData)
-            requests.send(
-                ApiKeys.SHARE_FETCH,
-                "maxRecords",
-                1,
-                "batchSize",
-                1,
-                "minBytes",
-                1,
-                "maxWaitMs",
-                5_000,
-                "acknowledgementBatches",
-                List.of());
+            requests.measured(
+                ApiKeys.SHARE_FETCH.name,
+                () ->
+                    requests.call(
+                        ApiKeys.SHARE_FETCH,
+                        "maxRecords",
+                        1,
+                        "batchSize",
+                        1,
+                        "minBytes",
+                        1,
+                        "maxWaitMs",
+                        5_000,
+                        "acknowledgementBatches",
+                        List.of()),
+                ABORTED_SEARCH);
     long offset =
         fetched
             .responses()
@@ -132,7 +136,7 @@ final class FeatureScenarios {
         REJECT);
     site.restart();
     requests.send(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS);
-    requests.send(new AdminRequest.DescribeQueue(QUEUE, true));
+    requests.send(new AdminRequest.DescribeQueue(QUEUE, true), ABORTED_SEARCH);
     requests.send(
         new AdminRequest.DescribeDeadRecords(
             QUEUE, TOPIC, 0, List.of(offset), Optional.empty(), Optional.of(0L)));
@@ -311,6 +315,7 @@ final class FeatureScenarios {
     var promotion =
         new MirrorAdminRequest.SwitchMirror(
             MIRROR, List.of(), false, false, List.of("NO_ACL:" + TOPIC));
+    source.evictPages();
     site.measure(
         "RecoverMirror",
         () -> {

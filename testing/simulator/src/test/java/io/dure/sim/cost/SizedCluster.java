@@ -181,6 +181,7 @@ final class SizedCluster {
 
   void evictPages() {
     cluster.voters().forEach(it -> cluster.disk(it).evictPages());
+    cluster.alive().forEach(it -> NodeProbe.evictLoads(it.node()));
   }
 
   void configure(String key, Object value) {

@@ -250,7 +250,8 @@ final class Clients {
                 // Half of the consumers are in the rack of the broker that they fetch from, even if
                 // it is a follower.
                 offset % 2 == 0 ? Set.of(from) : Set.of(),
-                new ReadLane()),
+                new ReadLane(),
+                true),
             Runnable::run,
             outcome -> {
               if (outcome instanceof ReadOutcome.Found found && found.slice().sizeBytes() > 0) {

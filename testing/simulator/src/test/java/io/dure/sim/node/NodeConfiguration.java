@@ -31,10 +31,6 @@ final class NodeConfiguration {
     this.direct = rng.pick(DIRECT);
   }
 
-  boolean usesDirectWrites() {
-    return direct.cacheBytes() > 0;
-  }
-
   /**
    * Returns {@code settings} with the limits of this run and the values that its workloads chose.
    */

@@ -108,9 +108,6 @@ final class NodeWorld {
     List<NodeId> founders =
         nodes.stream().limit(rng.below(3) == 0 ? 1 + rng.below(2) : nodes.size()).toList();
     nodes.forEach(node -> disks.put(node, new SimDisk(rng.split())));
-    if (configuration.usesDirectWrites()) {
-      disks.values().forEach(SimDisk::cacheOnlyReads);
-    }
     this.addresses = new Addresses(scheduler, new SimRng(seed ^ 0xADD2E55L), nodes, cluster::isUp);
     var sites = new Sites(new SimRng(seed ^ 0x517E5L), nodes.size());
     this.links = new NodeLinks(this, rng.split(), sites);

@@ -203,7 +203,7 @@ final class CheckingConsumer {
   private ReadOutcome read(NodeId broker, long offset, int maxBytes, Isolation isolation) {
     // The consumer is in the broker's rack, so followers serve it, too.
     var request =
-        new ReadRequest(offset, maxBytes, -1, -1, isolation, Set.of(broker), new ReadLane());
+        new ReadRequest(offset, maxBytes, -1, -1, isolation, Set.of(broker), new ReadLane(), true);
     var response = new AtomicReference<ReadOutcome>();
     brokers.await(
         "the store returns offset " + offset,

@@ -255,6 +255,11 @@ public interface Partitions {
   void read(
       PartitionId partition, ReadRequest request, Executor caller, Consumer<ReadOutcome> done);
 
+  /** Starts the load that a later {@link #read} of local records will need, if any. */
+  void readAhead(PartitionId partition, long offset, int maxBytes, ReadLane lane);
+
+  ReadShares readShares();
+
   /**
    * The parameters of a read.
    *
@@ -267,6 +272,7 @@ public interface Partitions {
    * @param isolation whether the client sees records of open and aborted transactions
    * @param near the nodes in the client's rack. A follower among them may serve the client; if
    *     empty, only the leader may
+   * @param mayLoad if false, the read finds no records where they would have to be loaded
    */
   record ReadRequest(
       long offset,
@@ -275,14 +281,23 @@ public interface Partitions {
       int lastFetchedEpoch,
       Isolation isolation,
       Set<NodeId> near,
-      ReadLane lane) {
+      ReadLane lane,
+      boolean mayLoad) {
     /** The {@code maxBytes} of a read that finds no records, and needs no disk. */
     public static final int OFFSETS_ONLY = -1;
 
     /** Creates a read that only the leader may serve. */
     public ReadRequest(
         long offset, int maxBytes, int leaderEpoch, int lastFetchedEpoch, Isolation isolation) {
-      this(offset, maxBytes, leaderEpoch, lastFetchedEpoch, isolation, Set.of(), new ReadLane());
+      this(
+          offset,
+          maxBytes,
+          leaderEpoch,
+          lastFetchedEpoch,
+          isolation,
+          Set.of(),
+          new ReadLane(),
+          true);
     }
   }
 

@@ -35,11 +35,24 @@ final class BatchRead {
   }
 
   /** Reads the batches that {@link ConsumerBatches} selects, which may be in the next tier. */
-  ReadOutcome.InLog forConsumer(long offset, ReadLane lane) {
+  ReadOutcome.InLog forConsumer(long offset, ReadLane lane, boolean mayLoad) {
     if (maxBytes == ReadRequest.OFFSETS_ONLY) {
       return found(offset, LogSlice.emptyAt(offset));
     }
-    return attempt(offset, lane, () -> ConsumerBatches.read(offset, end, this::slice));
+    lastOffset = offset;
+    return attempt(
+        offset,
+        lane,
+        () ->
+            !mayLoad && isCold(offset)
+                ? Optional.of(LogSlice.emptyAt(offset))
+                : ConsumerBatches.read(offset, end, this::slice));
+  }
+
+  private boolean isCold(long offset) {
+    return offset >= host.log().startOffset()
+        && offset < end
+        && host.log().isCold(offset, maxBytes);
   }
 
   private ReadOutcome.InLog attempt(long offset, ReadLane lane, Supplier<Optional<LogSlice>> read) {
@@ -52,9 +65,6 @@ final class BatchRead {
   private Optional<LogSlice> slice(long offset) {
     lastOffset = offset;
     if (offset >= host.log().startOffset()) {
-      if (offset < end) {
-        host.groupCommitLog().loads().requireRecords(offset, maxBytes);
-      }
       return Optional.of(host.log().read(offset, maxBytes, end));
     }
     Optional<RemoteLogs.Batches> remote = TieredLog.of(host).read(offset, maxBytes);

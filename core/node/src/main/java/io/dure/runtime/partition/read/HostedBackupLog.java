@@ -88,7 +88,7 @@ public record HostedBackupLog(ReplicaHost host) implements BackupLog {
         || !host.log().history().continues(new LogPosition(range.lastEpoch(), range.end()))) {
       return false;
     }
-    host.groupCommitLog().loads().requireRecords(range.end(), 1);
+    host.log().prepareRead(range.end(), 1);
     host.log().prepareStart(range.end());
     // The replica takes further steps, which must not end halfway.
     return host.log()

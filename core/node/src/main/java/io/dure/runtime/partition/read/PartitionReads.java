@@ -5,6 +5,8 @@ import io.dure.log.PartitionLog;
 import io.dure.log.format.LogPosition;
 import io.dure.log.segment.LogSlice;
 import io.dure.metadata.TopicOwner.Action;
+import io.dure.runtime.host.DeviceLoads;
+import io.dure.runtime.loop.ReadLane;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.runtime.partition.api.Partitions.Locate;
@@ -35,6 +37,15 @@ public final class PartitionReads {
               newest ? read(host, request) : rejected(host, WireError.OFFSET_NOT_AVAILABLE)));
     } else {
       done.accept(outcome);
+    }
+  }
+
+  /** See {@link io.dure.runtime.partition.api.Partitions#readAhead}. */
+  public static void readAhead(ReplicaHost host, long offset, int maxBytes, ReadLane lane) {
+    DeviceLoads loads = host.groupCommitLog().loads();
+    // The first load may be that of the index.
+    if (!host.groupCommitLog().isClosing() && !loads.isInMemory(offset, maxBytes, lane)) {
+      loads.afterLoad(() -> readAhead(host, offset, maxBytes, lane));
     }
   }
 
@@ -130,7 +141,7 @@ public final class PartitionReads {
 
   private static ReadOutcome found(ReplicaHost host, ReadRequest request) {
     return new BatchRead(host, request.maxBytes(), request.isolation())
-        .forConsumer(request.offset(), request.lane());
+        .forConsumer(request.offset(), request.lane(), request.mayLoad());
   }
 
   private static long start(ReplicaHost host) {

@@ -140,26 +140,19 @@ final class FollowerSender {
     if (recent.isPresent() || !context.sender().hasRoom(wanted.to(), queuedBytes)) {
       return recent;
     }
-    if (from >= wanted.highWatermark()) {
-      return groupCommitLog.readForPush(from, upTo, true, maxBytes);
-    }
+    boolean isCommitted = from < wanted.highWatermark();
     CatchUpWindow window = services.catchUpWindow(wanted.to());
-    int allowed = (int) Math.min(maxBytes, window.allowedBytes(id, retry));
+    int allowed = isCommitted ? (int) Math.min(maxBytes, window.allowedBytes(id, retry)) : maxBytes;
     if (allowed == 0) {
       return Optional.empty();
     }
     DeviceLoads loads = groupCommitLog.loads();
     Optional<BatchSpan> old =
-        loads.attempt(
-            true,
-            () -> {
-              loads.requireRecords(from, allowed);
-              return groupCommitLog.log().readSpan(from, allowed, upTo);
-            });
+        loads.attempt(true, () -> groupCommitLog.log().readSpan(from, allowed, upTo));
     if (old.isEmpty()) {
       loads.afterLoad(retry);
     }
-    old.ifPresent(span -> window.onSent(id, span.end(), span.sizeBytes()));
+    old.filter(_ -> isCommitted).ifPresent(span -> window.onSent(id, span.end(), span.sizeBytes()));
     return old;
   }
 
