@@ -37,11 +37,11 @@ public final class Durability {
   private static final int PIECE_BYTES = 2 << 20;
 
   /**
-   * Any other log whose flush is deferred is flushed at this size. The admission of writes counts
+   * A log that is acknowledged from memory is flushed at this size. The admission of writes counts
    * such bytes only from then on, and other logs wait behind their flush, so it must be short even
    * on a slow disk.
    */
-  private static final int MAX_DEFERRED_BYTES = 256 << 10;
+  private static final int MAX_MEMORY_BYTES = 256 << 10;
 
   /** A mark that could not be written or removed is removed after this time. */
   private static final long MARK_RETRY_MS = 10_000;
@@ -163,8 +163,7 @@ public final class Durability {
 
   private void onAppended(BatchSpan records) {
     logEnd = records.end();
-    schedule.onAppended(
-        records.sizeBytes(), mode instanceof Mode.Journal ? PIECE_BYTES : MAX_DEFERRED_BYTES);
+    schedule.onAppended(records.sizeBytes(), maxDeferredBytes());
     if (policy == Policy.JOURNAL) {
       if (backlog.isEmpty()) {
         backlog = Optional.of(new JournalBacklog(limits, records.from()));
@@ -172,6 +171,15 @@ public final class Durability {
       backlog.get().onAppended(records);
     }
     awaitTurnEnd();
+  }
+
+  /** Any other mode flushes at the end of the turn, where a log may also be marked. */
+  private int maxDeferredBytes() {
+    return switch (mode) {
+      case Mode.Journal _ -> PIECE_BYTES;
+      case Mode.Memory _ -> MAX_MEMORY_BYTES;
+      default -> Integer.MAX_VALUE;
+    };
   }
 
   /**

@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the durability state machine in isolation. Each test completes disk work manually, in the
@@ -130,6 +132,17 @@ class DurabilityTest {
     assertThat(appendAfterOpening(0, 16_000)).contains(mark);
     assertThat(appendAfterOpening(0, 1_000)).doesNotContain(mark);
     assertThat(appendAfterOpening(10, 16_000)).doesNotContain(mark);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {500_000, 30_000_000})
+  void logWithOnlyLargeAppendsIsMarkedToo(int bytes) {
+    assertThat(appendAfterOpening(10, bytes)).contains(new WriteMark(Policy.JOURNAL), new Flush());
+
+    open(Policy.MEMORY, Unflushed.NONE, 10, 10);
+    step(new DurabilityEvent.Changed());
+    flushed();
+    assertThat(append(bytes)).contains(new WriteMark(Policy.MEMORY), new Flush());
   }
 
   private List<DurabilityEffect> appendAfterOpening(long logEnd, int bytes) {
