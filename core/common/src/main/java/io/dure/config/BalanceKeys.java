@@ -29,7 +29,8 @@ public final class BalanceKeys {
   public static final Setting<Integer> BALANCE_MOVES =
       KEYS.broker("balance.moves.per.broker", int32(1, 1_000), 4)
           .with(CLUSTER_WIDE)
-          .text("The maximum number of concurrent moves to or from one broker.");
+          .text(
+              "The number of concurrent moves to or from one broker, in addition to small ones that total at most 256 MiB.");
   public static final Setting<Integer> DISK_LIMIT =
       KEYS.broker("balance.disk.limit.percent", int32(10, 100), 80)
           .with(RUNTIME_ONLY, CLUSTER_WIDE)

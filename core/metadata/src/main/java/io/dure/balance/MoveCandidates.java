@@ -1,6 +1,9 @@
 package io.dure.balance;
 
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * The replicas of one broker that may move. Replicas that are only planned for this broker come
@@ -19,6 +22,16 @@ final class MoveCandidates {
   private final int broker;
   private final int[] planned;
   private final int[] bySize;
+
+  /** The positions in {@link #bySize} that were taken. */
+  private final BitSet taken = new BitSet();
+
+  /**
+   * For each destination, the positions that were taken or that it already has. A broker that has
+   * nearly its share would otherwise examine most of its partitions again for each move.
+   */
+  private final Map<Integer, BitSet> skipped = new HashMap<>();
+
   private int plannedLeft;
   private int left;
 
@@ -61,17 +74,26 @@ final class MoveCandidates {
         return p;
       }
     }
+    BitSet skips = skipped.computeIfAbsent(to, _ -> (BitSet) taken.clone());
     int found = -1;
-    int above = firstOf(wantedBytes);
-    int below = above - 1;
-    for (int seen = 0; seen < MAX_COMPARED && (below >= 0 || above < left); ) {
+    int first = firstOf(wantedBytes);
+    int above = skips.nextClearBit(first);
+    int below = skips.previousClearBit(first - 1);
+    for (int seen = 0; seen < MAX_COMPARED && (below >= 0 || above < bySize.length); ) {
       boolean up =
           below < 0
-              || (above < left
+              || (above < bySize.length
                   && bytes(bySize[above]) - wantedBytes <= wantedBytes - bytes(bySize[below]));
-      int at = up ? above++ : below--;
+      int at = up ? above : below;
+      if (up) {
+        above = skips.nextClearBit(at + 1);
+      } else {
+        below = skips.previousClearBit(at - 1);
+      }
       int p = bySize[at];
-      if (canMove(p, to, topicGap, excludedTopic)) {
+      if (draft.isOn(p, to)) {
+        skips.set(at);
+      } else if (canMove(p, to, topicGap, excludedTopic)) {
         seen++;
         boolean suits = draft.suitsLeaders(p, broker, to);
         found = suits || found < 0 ? at : found;
@@ -80,14 +102,14 @@ final class MoveCandidates {
         }
       }
     }
-    return found < 0 ? -1 : removeAt(found);
+    return found < 0 ? -1 : takeAt(found);
   }
 
-  private int removeAt(int at) {
-    int p = bySize[at];
-    System.arraycopy(bySize, at + 1, bySize, at, left - at - 1);
+  private int takeAt(int at) {
+    taken.set(at);
+    skipped.values().forEach(it -> it.set(at));
     left--;
-    return p;
+    return bySize[at];
   }
 
   private boolean canMove(int p, int to, int topicGap, int excludedTopic) {
@@ -104,7 +126,7 @@ final class MoveCandidates {
   /** Returns the index of the first partition with at least {@code wantedBytes}. */
   private int firstOf(long wantedBytes) {
     int low = 0;
-    int high = left;
+    int high = bySize.length;
     while (low < high) {
       int middle = (low + high) >>> 1;
       if (bytes(bySize[middle]) < wantedBytes) {

@@ -118,6 +118,16 @@ public record PartitionImage(
             .anyMatch(set -> replicas.size() != 2 || !set.replicas().equals(replicas));
   }
 
+  /**
+   * Returns whether there is a target whose replicas are all live and in sync, so that its epoch
+   * would open without delay.
+   */
+  public boolean isTargetReady(ClusterImage image) {
+    return !target.isEmpty()
+        && reportedInSync.containsAll(target)
+        && target.stream().allMatch(image::isLive);
+  }
+
   /** Returns all voting sets from which an election needs enough responses. */
   public List<VotingSet> votingSets() {
     if (earlier.isEmpty()) {

@@ -31,7 +31,6 @@ class BoundedStepsTest {
         of.leaderLostAfterMs(),
         of.preferredLeaderDelayMs(),
         of.preferredLeaderIntervalMs(),
-        of.changeBatchDelayMs(),
         of.defaultPartitions(),
         of.defaultReplicationFactor(),
         of.staticDefaults(),

@@ -75,7 +75,6 @@ public final class SimNode {
                 150,
                 100,
                 60,
-                40,
                 1,
                 3,
                 Map.of(),

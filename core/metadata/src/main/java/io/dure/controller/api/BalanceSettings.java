@@ -10,8 +10,8 @@ import java.util.Map;
  *
  * @param enabled whether the balancer is enabled
  * @param graceMs a broker that has been offline for this long is not expected to return
- * @param movesPerBroker the maximum number of replicas that are copied to or from one broker at a
- *     time
+ * @param movesPerBroker the number of replicas that are copied to or from one broker at a time, in
+ *     addition to small ones
  * @param movePlaced whether manually assigned replicas are also moved to balance the cluster
  * @param checkIntervalMs the interval between checks for changes
  * @param imbalanceTolerance the tolerated imbalance of disk usage and traffic

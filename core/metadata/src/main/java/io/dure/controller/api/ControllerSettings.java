@@ -20,8 +20,6 @@ import java.util.Optional;
  * @param preferredLeaderDelayMs how long a preferred leader must have been live and in sync before
  *     it leads again
  * @param preferredLeaderIntervalMs the interval between batches of preferred leader elections
- * @param changeBatchDelayMs how long the balancer's replica changes are accumulated before they are
- *     applied as a batch
  * @param defaultPartitions the default number of partitions of a new topic
  * @param defaultReplicationFactor the default replication factor of a new topic; reduced while the
  *     cluster has fewer brokers
@@ -46,7 +44,6 @@ public record ControllerSettings(
     int leaderLostAfterMs,
     int preferredLeaderDelayMs,
     int preferredLeaderIntervalMs,
-    int changeBatchDelayMs,
     int defaultPartitions,
     int defaultReplicationFactor,
     Map<String, String> staticDefaults,
@@ -67,7 +64,6 @@ public record ControllerSettings(
           500,
           1_500,
           1_000,
-          5_500,
           1,
           3,
           Map.of(),
@@ -184,7 +180,6 @@ public record ControllerSettings(
         leaderLostAfterMs,
         preferredLeaderDelayMs,
         preferredLeaderIntervalMs,
-        changeBatchDelayMs,
         partitions,
         replicationFactor,
         topicDefaults,

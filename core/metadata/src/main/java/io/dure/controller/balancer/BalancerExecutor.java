@@ -27,9 +27,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Executes the planner's moves, a few at a time, as ordinary reassignments. No plan is stored: each
- * pass starts from the current image, so a new controller continues the work, and manual
- * reassignments are taken into account.
+ * Executes the planner's moves as ordinary reassignments. Each pass starts from the current image,
+ * and its {@link MoveQueue} replaces that of the last. A new controller therefore continues the
+ * work, and manual reassignments are taken into account.
  *
  * <p>Everything that reads all partitions runs off the event loop, on a {@link PlanInput}. The work
  * on the loop is proportional to the number of brokers and of started moves.
@@ -37,9 +37,13 @@ import java.util.stream.Collectors;
 public final class BalancerExecutor {
   /**
    * A pass reads all partitions, so the interval between passes grows by 1 ms per this many
-   * partitions.
+   * partitions. A plan has enough moves for that interval, so the cost of planning one move does
+   * not grow with the cluster.
    */
   private static final int PARTITIONS_PER_MS = 20;
+
+  private static final int MOVES_PER_MS = 1;
+  private static final int MIN_PLANNED_MOVES = 1_000;
 
   /**
    * How long a manual assignment stays as it was given before it gets a missing replica, because
@@ -55,6 +59,9 @@ public final class BalancerExecutor {
   private long lastCheckMs;
   private boolean planning;
   private Optional<Pass> lastPass = Optional.empty();
+
+  /** Empty during a pass, whose plan would not know of the moves that start meanwhile. */
+  private Optional<MoveQueue> queue = Optional.empty();
 
   /** When each planned growth of a manual assignment was first planned. */
   private Map<PartitionId, Long> manualGrowthsMs = Map.of();
@@ -84,11 +91,10 @@ public final class BalancerExecutor {
     }
   }
 
-  /** A plan, and its moves that are within the {@link MoveLimits}. */
   private record Plan(
       ImbalanceTolerance tolerance,
       List<Move> moves,
-      List<Move> admitted,
+      MoveQueue queue,
       BrokerBytes bytes,
       List<PartitionImage> canceled) {}
 
@@ -99,6 +105,12 @@ public final class BalancerExecutor {
     this.loadBalancingTrigger = new LoadBalancingTrigger(context);
     this.dryRuns = new DryRuns(context, loadBalancingTrigger, this::input);
     lastCheckMs = context.nowMs();
+    context.changes().listen(this::onPartitionChanged, () -> {});
+  }
+
+  private void onPartitionChanged(PartitionId id) {
+    queue.ifPresent(
+        it -> it.onPartitionChanged(id, context.image(), loadBalancingTrigger.latest()));
   }
 
   /** Records the loads reported by a leader. */
@@ -108,7 +120,7 @@ public final class BalancerExecutor {
 
   /** Returns what a broker has yet to receive of a partition, or 0 if its size is not reported. */
   public long bytesToCopy(PartitionImage partition, NodeId node) {
-    return loadBalancingTrigger.loads().latest().bytesToCopy(partition, node);
+    return loadBalancingTrigger.latest().bytesToCopy(partition, node);
   }
 
   /** Responds to a DescribeBalance command in a later step. */
@@ -122,17 +134,21 @@ public final class BalancerExecutor {
     long everyMs =
         context.settings().balance().checkIntervalMs()
             + context.image().partitionCount() / PARTITIONS_PER_MS;
-    if (planning || context.nowMs() - lastCheckMs < everyMs) {
-      return;
+    if (!planning && context.nowMs() - lastCheckMs >= everyMs) {
+      lastCheckMs = context.nowMs();
+      unregisterDecommissioned();
+      planIfChanged(Math.max(MIN_PLANNED_MOVES, (int) everyMs * MOVES_PER_MS));
     }
-    lastCheckMs = context.nowMs();
-    unregisterDecommissioned();
+    startQueued();
+  }
+
+  private void planIfChanged(int maxMoves) {
     var pass = new Pass(input(), loadBalancingTrigger.tolerance());
     if (lastPass.filter(pass::isSame).isEmpty()) {
       lastPass = Optional.of(pass);
       planning = true;
-
-      context.compute(() -> plan(pass), plan -> onPlanned(pass, plan));
+      queue = Optional.empty();
+      context.compute(() -> plan(pass, maxMoves), plan -> onPlanned(pass, plan));
     }
   }
 
@@ -147,17 +163,18 @@ public final class BalancerExecutor {
         loadBalancingTrigger.loads());
   }
 
-  private static Plan plan(Pass pass) {
+  private static Plan plan(Pass pass, int maxMoves) {
     PlanInput input = pass.input;
     var bytes = new BrokerBytes(input);
+    List<PartitionImage> canceled = MoveCancellations.find(input, bytes.reassigned);
 
     if (!input.settings().enabled()) {
       return new Plan(
           pass.tolerance.withoutMoves(),
           List.of(),
-          List.of(),
+          new MoveQueue(List.of(), input, bytes),
           bytes,
-          MoveCancellations.find(input, bytes.reassigned, List.of()));
+          canceled);
     }
     // A round of exchanges ends before the next one begins.
     boolean isReordering = bytes.reassigned.stream().anyMatch(it -> it.learners().isEmpty());
@@ -165,15 +182,8 @@ public final class BalancerExecutor {
         isReordering
             ? new ImbalanceTolerance(pass.tolerance.disk(), pass.tolerance.traffic().withoutMoves())
             : pass.tolerance;
-    List<Move> moves =
-        Planner.nextRound(input.layout(bytes), tolerance, PlanInput.MAX_PLANNED_MOVES);
-    List<Move> admitted = MoveLimits.admitted(moves, input, bytes);
-    return new Plan(
-        tolerance,
-        moves,
-        admitted,
-        bytes,
-        MoveCancellations.find(input, bytes.reassigned, admitted));
+    List<Move> moves = Planner.nextRound(input.layout(bytes), tolerance, maxMoves);
+    return new Plan(tolerance, moves, new MoveQueue(moves, input, bytes), bytes, canceled);
   }
 
   private void onPlanned(Pass pass, Plan plan) {
@@ -200,12 +210,16 @@ public final class BalancerExecutor {
     if ((isIdle && !plan.moves.isEmpty()) || !manualGrowthsMs.isEmpty()) {
       lastPass = Optional.empty(); // the moves may be waiting for their sizes or their delay
     }
+    queue = Optional.of(plan.queue);
+    // A move that the plan leads away from a lost broker no longer has to be canceled.
+    startQueued();
     MoveCancellations.cancel(context, plan.canceled, input());
-    PlanInput now = input();
-    start(
-        plan.admitted.stream()
-            .filter(move -> pass.input.isStillValid(move, now) && !isDelayed(move))
-            .toList());
+  }
+
+  private void startQueued() {
+    queue
+        .filter(it -> it.isDue(context.image()))
+        .ifPresent(it -> start(it.poll(input(), this::isDelayed)));
   }
 
   private void noteManualGrowths(List<Move> moves, ClusterImage image) {

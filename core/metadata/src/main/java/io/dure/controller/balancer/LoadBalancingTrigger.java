@@ -33,6 +33,9 @@ final class LoadBalancingTrigger {
   /** An hour, for which traffic does not change a partition's leader again. */
   private static final int LEADER_KEPT_CHECKS = 120;
 
+  /** A check only needs to know which brokers its first moves would relieve. */
+  private static final int MAX_CHECKED_MOVES = 100;
+
   /** The maximum number of erased partitions whose loads one tick discards. */
   private static final int DISCARDS_PER_TICK = 1_000;
 
@@ -65,6 +68,10 @@ final class LoadBalancingTrigger {
 
   void onLoadsReported(ControllerEvent.LoadsReported report) {
     reported = reported.with(report, context.image(), context.nowMs());
+  }
+
+  ReportedLoads latest() {
+    return reported;
   }
 
   /** Returns the loads for the next plan. */
@@ -123,7 +130,7 @@ final class LoadBalancingTrigger {
     var bytes = new BrokerBytes(input);
     return new Check(
         loads,
-        Planner.plan(input.layout(bytes), input.ifReported(tolerance), PlanInput.MAX_PLANNED_MOVES),
+        Planner.plan(input.layout(bytes), input.ifReported(tolerance), MAX_CHECKED_MOVES),
         OverfullBrokers.read(input.disks(), bytes),
         erased);
   }

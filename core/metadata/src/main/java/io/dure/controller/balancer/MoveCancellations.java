@@ -1,9 +1,7 @@
 package io.dure.controller.balancer;
 
 import io.dure.balance.BrokerDuty;
-import io.dure.balance.Move;
 import io.dure.base.NodeId;
-import io.dure.base.PartitionId;
 import io.dure.controller.api.ControllerEffect;
 import io.dure.controller.state.ControllerContext;
 import io.dure.metadata.DiskLimits;
@@ -15,9 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
  * Ends the reassignments that cannot complete, which frees their disk space and their places among
@@ -31,17 +27,11 @@ final class MoveCancellations {
 
   private MoveCancellations() {}
 
-  /**
-   * Returns the reassignments to cancel, except those that the plan leads away from a lost broker.
-   * Runs off the event loop.
-   */
-  static List<PartitionImage> find(
-      PlanInput input, List<PartitionImage> reassigned, List<Move> admitted) {
-    Set<PartitionId> redirected =
-        admitted.stream().map(Move::partition).collect(Collectors.toSet());
+  /** Returns the first reassignments that cannot complete. Runs off the event loop. */
+  static List<PartitionImage> find(PlanInput input, List<PartitionImage> reassigned) {
     return reassigned.stream()
-        .filter(it -> !redirected.contains(it.id()) && cause(it, input).isPresent())
-        .limit(PlanInput.MAX_PLANNED_MOVES)
+        .filter(it -> cause(it, input).isPresent())
+        .limit(MoveQueue.MAX_PER_STEP)
         .toList();
   }
 

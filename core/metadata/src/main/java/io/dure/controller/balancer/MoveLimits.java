@@ -2,81 +2,120 @@ package io.dure.controller.balancer;
 
 import io.dure.balance.Move;
 import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Limits the number of concurrent reassignments. Runs off the event loop. */
+/**
+ * Limits the copies to and from each broker. A broker has a window of {@link #WINDOW_BYTES}, and
+ * {@code balance.moves.per.broker} slots for the copies that do not fit in it. Hundreds of small
+ * partitions therefore move at once, and they never keep a large one waiting.
+ *
+ * <p>A copy counts until its partition has switched, so slow switches also slow the copies. It does
+ * not count while it waits for a replica that is offline or lags, which may take long.
+ *
+ * <p>Created off the event loop, and then confined to it.
+ */
 final class MoveLimits {
-  /**
-   * The maximum number of concurrent reassignments that copy no data, such as those that only
-   * change the preferred leader.
-   */
-  private static final int MAX_CONCURRENT_REORDERS = 50;
+  static final long WINDOW_BYTES = 256L << 20;
 
-  /** The number of replicas that are being copied to or from each broker. */
-  private final Map<NodeId, Integer> copying = new HashMap<>();
+  /** What a copy counts for at least, because each creates a replica and needs an election. */
+  static final long MIN_COPY_BYTES = 1L << 20;
 
-  private int reorders;
+  /** A copy whose size is not reported needs a slot. */
+  private static final long UNKNOWN_BYTES = WINDOW_BYTES + 1;
 
-  private MoveLimits() {}
+  private static final class Usage {
+    long windowBytes;
+    int slots;
 
-  /** Returns the moves that may start in addition to the reassignments in progress. */
-  static List<Move> admitted(List<Move> moves, PlanInput input, BrokerBytes bytes) {
-    var limits = new MoveLimits();
-    for (PartitionImage partition : bytes.reassigned) {
-      limits.countCopies(partition, stillCopying(partition));
-      limits.reorders += partition.learners().isEmpty() ? 1 : 0;
+    boolean fitsWindow(long bytes) {
+      return windowBytes + bytes <= WINDOW_BYTES;
     }
-    List<Move> admitted = new ArrayList<>();
-    for (Move move : moves) {
-      PartitionImage partition = input.image().partition(move.partition()).orElseThrow();
-      if (isKnownToFit(move, input, bytes)
-          && limits.admit(partition, move, input.settings().movesPerBroker())) {
-        admitted.add(move);
+  }
+
+  /** What one copy has taken from one broker. */
+  private record Charge(Usage broker, long windowBytes, int slots) {}
+
+  private final int slotsPerBroker;
+  private final Map<NodeId, Usage> brokers = new HashMap<>();
+  private final Map<PartitionId, List<Charge>> charges = new HashMap<>();
+
+  MoveLimits(int slotsPerBroker) {
+    this.slotsPerBroker = slotsPerBroker;
+  }
+
+  /** Replaces what the partition counts for by its reassignment in progress, if it has one. */
+  void update(PartitionImage partition, ClusterImage image, ReportedLoads loads) {
+    release(partition.id());
+    for (NodeId learner : partition.learners()) {
+      if (partition.isTargetReady(image)) {
+        charge(partition, learner, MIN_COPY_BYTES);
+      } else if (image.isLive(learner) && !partition.inSync().contains(learner)) {
+        charge(partition, learner, bytes(partition, learner, loads));
       }
     }
-    return admitted;
   }
 
-  /** The planner takes a size that is not reported yet for 0. Leaders report within seconds. */
-  private static boolean isKnownToFit(Move move, PlanInput input, BrokerBytes bytes) {
-    return !input.disks().hasSeparateDisks()
-        || move.added().stream()
-            .allMatch(node ->
-                input.loads().latest().has(move.partition())
-                    && Collections.disjoint(input.disks().sharers(node), bytes.receivingUnknown));
-  }
-
-  /**
-   * Returns the learners that are not yet in sync. The other learners are only waiting for the next
-   * batch of {@code VotingSetChanges} and cause little load.
-   */
-  private static List<NodeId> stillCopying(PartitionImage partition) {
-    return partition.learners().stream()
-        .filter(node -> !partition.inSync().contains(node))
-        .toList();
-  }
-
-  private boolean admit(PartitionImage partition, Move move, int most) {
-    List<NodeId> learners = move.to().stream().filter(node -> !partition.hasMember(node)).toList();
-    if (learners.isEmpty()) {
-      return reorders++ < MAX_CONCURRENT_REORDERS;
+  /** Returns whether a move may start. One that copies nothing always may. */
+  boolean hasRoom(Move move, PartitionImage partition, ReportedLoads loads) {
+    for (NodeId node : move.to()) {
+      if (!partition.hasMember(node)) {
+        long bytes = bytes(partition, node, loads);
+        if (!hasRoom(node, bytes) || !hasRoom(partition.leader().orElse(node), bytes)) {
+          return false;
+        }
+      }
     }
-    boolean fits =
-        partition.leader().filter(node -> copying.getOrDefault(node, 0) >= most).isEmpty()
-            && learners.stream().allMatch(node -> copying.getOrDefault(node, 0) < most);
-    if (fits) {
-      countCopies(partition, learners);
-    }
-    return fits;
+    return true;
   }
 
-  private void countCopies(PartitionImage partition, List<NodeId> learners) {
-    learners.forEach(node -> copying.merge(node, 1, Integer::sum));
-    partition.leader().ifPresent(node -> copying.merge(node, learners.size(), Integer::sum));
+  /** Counts a move until the image has it. */
+  void add(Move move, PartitionImage partition, ReportedLoads loads) {
+    for (NodeId node : move.to()) {
+      if (!partition.hasMember(node)) {
+        charge(partition, node, bytes(partition, node, loads));
+      }
+    }
+  }
+
+  private static long bytes(PartitionImage partition, NodeId learner, ReportedLoads loads) {
+    return loads.has(partition.id())
+        ? Math.max(MIN_COPY_BYTES, loads.bytesToCopy(partition, learner))
+        : UNKNOWN_BYTES;
+  }
+
+  private boolean hasRoom(NodeId node, long bytes) {
+    Usage usage = usageOf(node);
+    return usage.fitsWindow(bytes) || usage.slots < slotsPerBroker;
+  }
+
+  private void charge(PartitionImage partition, NodeId learner, long bytes) {
+    List<Charge> taken = charges.computeIfAbsent(partition.id(), _ -> new ArrayList<>(2));
+    taken.add(take(usageOf(learner), bytes));
+    partition.leader().ifPresent(leader -> taken.add(take(usageOf(leader), bytes)));
+  }
+
+  private static Charge take(Usage usage, long bytes) {
+    var charge = usage.fitsWindow(bytes) ? new Charge(usage, bytes, 0) : new Charge(usage, 0, 1);
+    usage.windowBytes += charge.windowBytes;
+    usage.slots += charge.slots;
+    return charge;
+  }
+
+  private void release(PartitionId partition) {
+    for (Charge charge : charges.getOrDefault(partition, List.of())) {
+      charge.broker.windowBytes -= charge.windowBytes;
+      charge.broker.slots -= charge.slots;
+    }
+    charges.remove(partition);
+  }
+
+  private Usage usageOf(NodeId node) {
+    return brokers.computeIfAbsent(node, _ -> new Usage());
   }
 }

@@ -26,9 +26,6 @@ record PlanInput(
     int defaultReplicationFactor,
     DiskLimits disks,
     PlanLoads loads) {
-  /** The number of moves that are planned at a time; not all of them may start immediately. */
-  static final int MAX_PLANNED_MOVES = 100;
-
   /** Reads all partitions, so it must not run on the event loop. */
   Layout layout(BrokerBytes bytes) {
     return Layout.of(image, duties, loads, defaultReplicationFactor, settings.movePlaced())

@@ -34,14 +34,32 @@ final class InterimLeaders {
 
   private final ControllerContext context;
   private final StuckLeaders stuckLeaders;
+  private final Runnable onChanged;
   private Map<PartitionId, NodeId> moves = Map.of();
   private boolean needed;
   private boolean planning;
-  private long nextCheckMs;
+  private boolean isCurrent;
+  private long nextScanMs;
+  private long nextPlanMs;
 
-  InterimLeaders(ControllerContext context, StuckLeaders stuckLeaders) {
+  /**
+   * @param onChanged runs when the wanted leader of any partition may have changed
+   */
+  InterimLeaders(ControllerContext context, StuckLeaders stuckLeaders, Runnable onChanged) {
     this.stuckLeaders = stuckLeaders;
     this.context = context;
+    this.onChanged = onChanged;
+    context.changes().listen(_ -> isCurrent = false, this::onClusterChanged);
+  }
+
+  private void onClusterChanged() {
+    isCurrent = false;
+    nextScanMs = 0;
+  }
+
+  /** Returns whether an {@link #update} would change nothing. */
+  boolean isCurrent() {
+    return isCurrent;
   }
 
   /**
@@ -72,40 +90,66 @@ final class InterimLeaders {
         offline.add(broker.node());
       }
     }
+    if (eligible.containsAll(context.loads().hosts())) {
+      isCurrent = true;
+      setNeeded(false);
+    }
+    if (isCurrent || context.nowMs() < nextScanMs) {
+      return Job.none().whenDone(then);
+    }
+    isCurrent = true;
+    nextScanMs = context.nowMs() + intervalMs();
+    return scan(eligible, offline, then);
+  }
+
+  private long intervalMs() {
+    return context.image().partitionCount() / PARTITIONS_PER_MS;
+  }
+
+  private Job scan(Set<NodeId> eligible, Set<NodeId> offline, Runnable then) {
     Map<PartitionId, List<NodeId>> stuck = new HashMap<>();
-    needed = false;
+    boolean[] isAnyAffected = {false};
     return new PartitionScan(
             context,
             (_, partition) -> {
-              needed = needed || isAffected(partition, eligible, offline);
+              isAnyAffected[0] = isAnyAffected[0] || isAffected(partition, eligible, offline);
               List<NodeId> excluded = stuckLeaders.excluded(partition.id());
               if (!excluded.isEmpty()) {
                 context.backlog().spend(Work.LOOKUP);
                 stuck.put(partition.id(), excluded);
               }
             })
-        .whenDone(() ->
-            planIfDue(
-                new InterimPlan(
-                    context.image(), eligible, stuck, context.balanceSettings().enabled()),
-                then));
+        .whenDone(() -> {
+          setNeeded(isAnyAffected[0]);
+          boolean plans = needed && !planning && context.nowMs() >= nextPlanMs;
+          // An exclusion ends without any change.
+          isCurrent &= !needed || (plans && stuck.isEmpty());
+          if (plans) {
+            boolean isBalancing = context.balanceSettings().enabled();
+            plan(new InterimPlan(context.image(), eligible, stuck, isBalancing), then);
+          } else {
+            then.run();
+          }
+        });
   }
 
-  private void planIfDue(InterimPlan plan, Runnable then) {
-    if (!needed) {
+  private void setNeeded(boolean isNeeded) {
+    if (needed != isNeeded) {
+      needed = isNeeded;
       moves = Map.of();
+      onChanged.run();
     }
-    if (!needed || planning || context.nowMs() < nextCheckMs) {
-      then.run();
-      return;
-    }
+  }
+
+  private void plan(InterimPlan plan, Runnable then) {
     planning = true;
-    nextCheckMs = context.nowMs() + context.image().partitionCount() / PARTITIONS_PER_MS;
+    nextPlanMs = context.nowMs() + intervalMs();
     context.compute(
         plan::compute,
         result -> {
           planning = false;
           moves = result;
+          onChanged.run();
           then.run();
         });
   }

@@ -5,7 +5,7 @@ import io.dure.base.PartitionId;
 import io.dure.controller.state.Backlog;
 import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.Job;
-import io.dure.controller.state.PartitionScan;
+import io.dure.controller.state.PendingPartitions;
 import io.dure.controller.state.Work;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
@@ -23,24 +23,18 @@ import java.util.Optional;
 public final class PreferredLeaderElection {
   private static final long INITIAL_BACKOFF_MS = 2_000;
   private static final long MAX_BACKOFF_MS = 60_000;
-  private static final long NEVER = -1;
 
   private final ControllerContext context;
   private final PartitionElections partitionElections;
   private final StuckLeaders stuckLeaders;
   private final InterimLeaders interim;
   private final LeadershipBackoff backoff;
+  private final PendingPartitions pending;
   private final Backlog.Pass check;
   private final Backlog.Pass scan;
   private Map<PartitionId, Long> readySinceMs = new HashMap<>();
   private Map<PartitionId, Attempt> attempts = new HashMap<>();
   private long lastCheckMs;
-
-  /** The context revision at which every partition was led by its preferred replica. */
-  private long settledRevision = NEVER;
-
-  /** The context revision at the start of the last check for interim leaders. */
-  private long checkedRevision = NEVER;
 
   /** An attempt, which is not retried before {@code retryAtMs}. */
   private record Attempt(long retryAtMs, long backoffMs) {}
@@ -50,10 +44,11 @@ public final class PreferredLeaderElection {
     this.context = context;
     this.partitionElections = partitionElections;
     this.stuckLeaders = stuckLeaders;
-    interim = new InterimLeaders(context, stuckLeaders);
+    pending = new PendingPartitions(context);
+    interim = new InterimLeaders(context, stuckLeaders, pending::addAll);
     backoff = new LeadershipBackoff(context);
     scan = context.backlog().pass(Backlog.Lane.MAINTENANCE, () -> new Scan().job());
-    check = context.backlog().pass(Backlog.Lane.MAINTENANCE, this::checkInterimLeaders);
+    check = context.backlog().pass(Backlog.Lane.MAINTENANCE, () -> interim.update(scan::request));
     lastCheckMs = context.nowMs();
   }
 
@@ -66,7 +61,7 @@ public final class PreferredLeaderElection {
   }
 
   public void tick() {
-    if (settledRevision == context.revision()
+    if ((pending.isEmpty() && interim.isCurrent())
         || context.nowMs() - lastCheckMs < context.settings().preferredLeaderIntervalMs()) {
       return;
     }
@@ -74,33 +69,31 @@ public final class PreferredLeaderElection {
     check.request();
   }
 
-  private Job checkInterimLeaders() {
-    checkedRevision = context.revision();
-    return interim.update(scan::request);
-  }
-
-  /** One scan for partitions that need another leader. Only their state is carried over. */
+  /**
+   * One search for the pending partitions that need another leader. They stay pending, and only
+   * their state is carried over.
+   */
   private final class Scan {
     private final Map<PartitionId, Long> earlierReadySinceMs = readySinceMs;
     private final Map<PartitionId, Attempt> earlierAttempts = attempts;
-    private boolean settled = true;
     private int moved;
 
     Job job() {
       readySinceMs = new HashMap<>();
       attempts = new HashMap<>();
-      return new PartitionScan(context, (_, partition) -> visit(partition))
-          .whenDone(
-              () -> settledRevision = settled && !interim.isNeeded() ? checkedRevision : NEVER);
+      return pending.drain((_, partition) -> visit(partition));
     }
 
     private void visit(PartitionImage partition) {
       Optional<NodeId> wanted = wanted(partition);
+      // An exclusion ends without any change.
+      if (wanted.isPresent() || !stuckLeaders.excluded(partition.id()).isEmpty()) {
+        pending.add(partition.id());
+      }
       if (wanted.isEmpty()) {
         return;
       }
       context.backlog().spend(Work.LOOKUP, 2);
-      settled = false;
       readySinceMs.compute(partition.id(), (id, _) -> earlierReadySinceMs.get(id));
       attempts.compute(partition.id(), (id, _) -> earlierAttempts.get(id));
       if (moved < context.settings().maxRecordsPerBatch() && isDue(partition, wanted.get())) {

@@ -4,15 +4,16 @@ import io.dure.base.PartitionId;
 import io.dure.controller.state.Backlog;
 import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.Job;
-import io.dure.controller.state.PartitionScan;
+import io.dure.controller.state.PendingPartitions;
 import io.dure.controller.state.Work;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.VotingSet;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedSet;
 
 /**
  * Changes the voting sets of partitions: to the replicas of a reassignment, once all of them are in
@@ -24,43 +25,34 @@ import java.util.Map;
  * leaders fail during a change.
  *
  * <p>While a partition changes its epoch, writes to it are delayed, as are writes to other
- * partitions in the same produce request. The balancer's changes are therefore batched, for a small
- * part of the cluster at a time and with pauses in between; in addition, a broker that has just
- * started is initially slow. Changes requested by an operator are not delayed.
+ * partitions in the same produce request. Only {@link #MAX_SWITCHES} reassignments therefore switch
+ * at a time, in the order in which they became ready. The next one starts when an epoch has opened,
+ * so a slow cluster switches slowly. The other changes may be needed for writes, and do not wait.
  */
 public final class VotingSetChanges {
+  static final int MAX_SWITCHES = 32;
+
+  /** A switch that takes longer waits for a failed replica, and must not stop the others. */
+  static final long SWITCH_TIMEOUT_MS = 10_000;
+
   private static final long INITIAL_BACKOFF_MS = 500;
   private static final long MAX_BACKOFF_MS = 30_000;
-
-  /**
-   * The minimum interval between checks, because each check reads all partitions while any are
-   * changing.
-   */
   private static final long CHECK_INTERVAL_MS = 250;
-
-  /**
-   * The lower bound on the batch size. The batch size is the number of partitions divided by {@link
-   * #BATCH_DIVISOR}, but at most {@link #MAX_BATCH_SIZE}, because larger batches are noticeable to
-   * producers.
-   */
-  private static final int MIN_BATCH_SIZE = 10;
-
-  private static final int MAX_BATCH_SIZE = 100;
-  private static final int BATCH_DIVISOR = 64;
-
-  private static final long NO_BATCH = Long.MAX_VALUE;
-
-  private static final long NEVER = -1;
 
   private final ControllerContext context;
   private final PartitionElections partitionElections;
-  private final Backlog.Pass pass;
+  private final PendingPartitions pending;
+  private final Backlog.Pass check;
+  private final Backlog.Pass switchNext;
+
+  /** The reassignments that wait for their turn. They are examined again when it comes. */
+  private final SequencedSet<PartitionId> ready = new LinkedHashSet<>();
+
+  /** The start times of the switches, some of which may have ended. */
+  private final Map<PartitionId, Long> switchingSinceMs = new HashMap<>();
+
   private Map<PartitionId, Attempt> attempts = new HashMap<>();
   private long lastCheckMs;
-  private long batchStartMs = NO_BATCH;
-
-  /** The context revision at which every partition had its target voting set. */
-  private long settledRevision = NEVER;
 
   /** A failed or running attempt, which is not retried before {@code retryAtMs}. */
   private record Attempt(long retryAtMs, long backoffMs) {}
@@ -68,7 +60,9 @@ public final class VotingSetChanges {
   public VotingSetChanges(ControllerContext context, PartitionElections partitionElections) {
     this.context = context;
     this.partitionElections = partitionElections;
-    pass = context.backlog().pass(Backlog.Lane.MAINTENANCE, () -> new Scan().job());
+    pending = new PendingPartitions(context);
+    check = context.backlog().pass(Backlog.Lane.MAINTENANCE, () -> new Check().job());
+    switchNext = context.backlog().pass(Backlog.Lane.MAINTENANCE, this::switchJob);
     lastCheckMs = context.nowMs();
   }
 
@@ -83,7 +77,7 @@ public final class VotingSetChanges {
 
   private static VotingSet wanted(
       ControllerContext context, int minInSync, PartitionImage partition) {
-    if (!partition.isSwitching() && targetIsReady(context, partition)) {
+    if (maySwitch(context, partition)) {
       return ControllerContext.votingSet(minInSync, partition.target());
     }
     VotingSet set =
@@ -93,94 +87,94 @@ public final class VotingSetChanges {
     return new SoleVoters(context).withoutAbsent(partition, set);
   }
 
-  /**
-   * Returns whether all target replicas are live and in sync, so that the next epoch opens without
-   * delay.
-   */
-  private static boolean targetIsReady(ControllerContext context, PartitionImage partition) {
-    return !partition.target().isEmpty()
-        && partition.reportedInSync().containsAll(partition.target())
-        && partition.target().stream().allMatch(context.image()::isLive);
+  private static boolean maySwitch(ControllerContext context, PartitionImage partition) {
+    return !partition.isSwitching() && partition.isTargetReady(context.image());
   }
 
   public void tick() {
-    long nowMs = context.nowMs();
-    if (settledRevision == context.revision()
-        || nowMs - lastCheckMs
-            < Math.min(CHECK_INTERVAL_MS, context.settings().changeBatchDelayMs())) {
-      return;
+    long everyMs = Math.min(CHECK_INTERVAL_MS, context.settings().preferredLeaderIntervalMs());
+    if (!pending.isEmpty() && context.nowMs() - lastCheckMs >= everyMs) {
+      lastCheckMs = context.nowMs();
+      check.request();
     }
-    lastCheckMs = nowMs;
-    pass.request();
+    if (!ready.isEmpty() || !pending.isEmpty()) {
+      switchNext.request();
+    }
   }
 
-  /** One scan for partitions that need another voting set. */
-  private final class Scan {
-    private final long revision = context.revision();
-
-    /** The attempts of earlier scans. Only those of partitions that are not settled are kept. */
+  /** One search for the pending partitions that need another voting set. */
+  private final class Check {
+    /** The attempts of earlier checks. Only those of partitions that are not settled are kept. */
     private final Map<PartitionId, Attempt> earlier = attempts;
 
-    private final List<PartitionId> batch = new ArrayList<>();
-    private boolean settled = true;
-    private int urgent;
+    private int begun;
+    private Optional<Map<String, String>> configs = Optional.empty();
     private int minInSync;
 
     Job job() {
       attempts = new HashMap<>();
-      return new PartitionScan(context, this::visit).whenDone(this::finish);
+      return pending.drain(this::visit);
     }
 
     private void visit(TopicImage topic, PartitionImage partition) {
-      if (partition.id().index() == 0) {
+      if (configs.isEmpty() || !configs.get().equals(topic.configs())) {
         context.backlog().spend(Work.LOOKUP);
+        configs = Optional.of(topic.configs());
         minInSync = context.minInSync(topic.configs());
       }
       if (isSettled(minInSync, partition)) {
         return;
       }
       context.backlog().spend(Work.LOOKUP);
-      settled = false;
-      attempts.compute(partition.id(), (id, _) -> earlier.get(id));
+      boolean wasAttempted = attempts.compute(partition.id(), (id, _) -> earlier.get(id)) != null;
       if (!isDue(partition)) {
-        return;
-      }
-      if (!isUrgent(partition)) {
-        if (batch.size() < batchSize()) {
-          batch.add(partition.id());
+        pending.add(partition.id());
+      } else if (maySwitch(context, partition)) {
+        ready.add(partition.id());
+        if (wasAttempted) {
+          pending.add(partition.id()); // keeps its backoff
         }
-      } else if (urgent++ < context.settings().maxRecordsPerBatch()) {
+      } else if (begun++ < context.settings().maxRecordsPerBatch()) {
         begin(partition);
-      }
-    }
-
-    private void finish() {
-      settledRevision = settled ? revision : NEVER;
-      if (batch.isEmpty()) {
-        batchStartMs = NO_BATCH;
-      } else if (batchStartMs == NO_BATCH) {
-        batchStartMs = context.nowMs();
-      } else if (context.nowMs() - batchStartMs >= context.settings().changeBatchDelayMs()) {
-        batchStartMs = NO_BATCH;
-        for (PartitionId id : batch) {
-          context.image().partition(id).filter(it -> isDue(it)).ifPresent(it -> begin(it));
-        }
+      } else {
+        pending.add(partition.id());
       }
     }
   }
 
-  private long batchSize() {
-    return Math.clamp(
-        context.image().partitionCount() / BATCH_DIVISOR, MIN_BATCH_SIZE, MAX_BATCH_SIZE);
+  private Job switchJob() {
+    context.backlog().spend(Work.LOOKUP, switchingSinceMs.size());
+    switchingSinceMs.entrySet().removeIf(it -> hasEnded(it.getKey(), it.getValue()));
+    return () -> {
+      if (ready.isEmpty() || switchingSinceMs.size() >= MAX_SWITCHES) {
+        return false;
+      }
+      switchIfDue(ready.removeFirst());
+      return true;
+    };
   }
 
-  /** Returns whether the change is not a move of the balancer. */
-  private boolean isUrgent(PartitionImage partition) {
-    return partition.manuallyAssigned() || !targetIsReady(context, partition);
+  private boolean hasEnded(PartitionId id, long sinceMs) {
+    return context.nowMs() - sinceMs >= SWITCH_TIMEOUT_MS
+        || (!partitionElections.isOpen(id)
+            && context.image().partition(id).filter(PartitionImage::isSwitching).isEmpty());
+  }
+
+  private void switchIfDue(PartitionId id) {
+    context.backlog().spend(Work.LOOKUP);
+    Optional<PartitionImage> partition =
+        context.image().partition(id).filter(it -> maySwitch(context, it) && isDue(it));
+    if (partition.isPresent()) {
+      switchingSinceMs.put(id, context.nowMs());
+      begin(partition.get());
+    } else {
+      pending.add(id);
+    }
   }
 
   private void begin(PartitionImage partition) {
     recordAttempt(partition.id());
+    pending.add(partition.id());
     // A returning replica first votes, and takes the leadership back like any other.
     partition
         .soleVoter()

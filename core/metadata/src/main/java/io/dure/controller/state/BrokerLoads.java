@@ -29,6 +29,11 @@ public final class BrokerLoads {
     return leaders.getOrDefault(node, 0);
   }
 
+  /** Returns the nodes that have replicas, including those that have not registered yet. */
+  public List<NodeId> hosts() {
+    return replicaCount.keySet().stream().filter(node -> replicaCount(node) > 0).toList();
+  }
+
   public int replicaCount(NodeId node) {
     return replicaCount.getOrDefault(node, 0);
   }

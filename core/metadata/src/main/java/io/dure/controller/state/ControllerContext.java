@@ -51,6 +51,7 @@ public final class ControllerContext {
   private final BrokerLoads loads = new BrokerLoads();
   private final PlacementFacts placement = new PlacementFacts(this::image);
   private final LeaderCounts leaders = new LeaderCounts();
+  private final ChangeFeed changes = new ChangeFeed();
   private final RemovedReplicas removedReplicas;
   private final Backlog backlog;
   private final Map<String, String> namesByCanonical = new HashMap<>();
@@ -59,7 +60,6 @@ public final class ControllerContext {
   private Consumer<List<PartitionId>> onCreated = _ -> {};
   private Optional<String> cause = Optional.empty();
   private ClusterImage image;
-  private long revision;
   private long nowMs;
   private long roundTripMs;
 
@@ -173,14 +173,14 @@ public final class ControllerContext {
    */
   public void markStopping(NodeId node, Incarnation incarnation) {
     stopping.put(node, incarnation);
-    revision++;
+    changes.onClusterChanged();
   }
 
   /** Sets the brokers that reject produce requests because their disks are nearly full. */
   public void setFullDisks(Set<NodeId> nodes) {
     if (!nodes.equals(fullDisks)) {
       fullDisks = nodes;
-      revision++;
+      changes.onClusterChanged();
     }
   }
 
@@ -188,12 +188,9 @@ public final class ControllerContext {
     return fullDisks.contains(node);
   }
 
-  /**
-   * Returns a counter that changes with the image and with the brokers that {@link #canLead}. While
-   * it is unchanged, a scan of all partitions that found no work need not be repeated.
-   */
-  public long revision() {
-    return revision;
+  /** Returns the changes of the image, and of the brokers that {@link #canLead}. */
+  public ChangeFeed changes() {
+    return changes;
   }
 
   public boolean isStopping(NodeId node) {
@@ -348,10 +345,10 @@ public final class ControllerContext {
     ClusterImage before = image;
     admission.onAppend(before, records);
     image = before.apply(records, baseOffset + records.size());
-    revision++;
     List<PartitionId> created = new ArrayList<>(0);
     for (MetadataRecord record : records) {
       index(record, before);
+      changes.onApplied(record);
       if (record instanceof MetadataRecord.PartitionCreated r) {
         created.add(r.partition());
       }

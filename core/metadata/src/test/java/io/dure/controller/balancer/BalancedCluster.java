@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
@@ -33,11 +32,8 @@ abstract class BalancedCluster {
   TestCluster cluster = TestCluster.of(3, SETTINGS);
   final List<Integer> live = new ArrayList<>(List.of(1, 2, 3));
   int maxConcurrentMoves;
-  int epochs;
   boolean completesCopies = true;
-
-  /** The number of epoch changes in each second. */
-  final TreeMap<Long, Integer> changes = new TreeMap<>();
+  boolean opensEpochs = true;
 
   /** The size and traffic of each partition, as reported by its leader. */
   ToLongFunction<PartitionImage> bytes = _ -> 0;
@@ -72,11 +68,6 @@ abstract class BalancedCluster {
                   partition.learners().stream().filter(node -> !partition.inSync().contains(node)))
               .count();
       maxConcurrentMoves = (int) Math.max(maxConcurrentMoves, copying);
-      int epochs = partitions().stream().mapToInt(PartitionImage::epoch).sum();
-      if (epochs > this.epochs) {
-        changes.merge(cluster.nowMs / 1_000, epochs - this.epochs, Integer::sum);
-        this.epochs = epochs;
-      }
       simulateBrokers();
     }
   }
@@ -109,7 +100,10 @@ abstract class BalancedCluster {
         cluster.step(
             new ControllerEvent.InSyncReported(
                 leader, partition.id(), partition.epoch(), Set.copyOf(inSync)));
-        cluster.step(new ControllerEvent.OpenedReported(leader, partition.id(), partition.epoch()));
+        if (opensEpochs) {
+          cluster.step(
+              new ControllerEvent.OpenedReported(leader, partition.id(), partition.epoch()));
+        }
       }
     }
   }

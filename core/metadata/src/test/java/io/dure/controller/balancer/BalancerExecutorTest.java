@@ -44,28 +44,6 @@ class BalancerExecutorTest extends BalancedCluster {
     assertThat(maxConcurrentMoves).isEqualTo(2);
   }
 
-  /**
-   * Epoch changes are visible to clients, so they happen in small batches with pauses in between.
-   */
-  @Test
-  @Tag("slow")
-  void newBrokerCausesSmallBatchesOfEpochChanges() {
-    create("t", 40);
-    advanceTime(3_000);
-    changes.clear();
-
-    join(4);
-    advanceTime(60_000);
-
-    assertThat(replicaCounts(4)).containsExactly(30, 30, 30, 30);
-    assertThat(changes.values()).allMatch(together -> together <= 10);
-    Long before = changes.firstKey() - 10;
-    for (long second : changes.keySet()) {
-      assertThat(second - before).isGreaterThanOrEqualTo(3);
-      before = second;
-    }
-  }
-
   @Test
   void disabledBalancerReportsPlanWithoutExecutingIt() {
     create("t", 12);
@@ -413,12 +391,15 @@ class BalancerExecutorTest extends BalancedCluster {
     cluster = TestCluster.of(3, SETTINGS);
     live.remove((Integer) 4);
     createSkewedCluster();
+    completesCopies = false;
     for (int i = 0; i < 200 && noMovesInProgress(); i++) {
       advanceReportingLoads(2_000);
     }
     assertThat(noMovesInProgress()).isFalse();
     // A previously small partition is now the largest.
     bytes = partition -> partition.id().index() == 3 ? 90 * GB : GB;
+    advanceReportingLoads(2_000);
+    completesCopies = true;
     advanceReportingLoads(60_000);
 
     assertThat(replicas()).isEqualTo(undisturbed);

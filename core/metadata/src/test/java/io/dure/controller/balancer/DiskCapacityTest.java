@@ -255,6 +255,7 @@ class DiskCapacityTest extends BalancedCluster {
     assertThat(noMovesInProgress()).isTrue();
 
     reportsSizes = true;
+    completesCopies = false;
     runSeconds(1);
     assertThat(noMovesInProgress()).isFalse();
   }

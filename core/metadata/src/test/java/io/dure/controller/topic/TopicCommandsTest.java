@@ -176,7 +176,6 @@ class TopicCommandsTest {
             500,
             1_500,
             1_000,
-            250,
             1,
             3,
             Map.of(),

@@ -63,10 +63,7 @@ final class FastCluster {
                 BalanceSettings.DEFAULTS.loadCheckIntervalMs() / SPEED)
             .with(BalanceSettings::cooldownMs, BalanceSettings.DEFAULTS.cooldownMs() / SPEED)
             .get();
-    ControllerSettings controller =
-        Modified.of(ControllerSettings.DEFAULTS.withBalance(balance))
-            .with(ControllerSettings::changeBatchDelayMs, 275)
-            .get();
+    ControllerSettings controller = ControllerSettings.DEFAULTS.withBalance(balance);
     nodes =
         new SimCluster(seed, 3, loops)
             .withTimeouts(
