@@ -2,7 +2,7 @@
 
 import {h, renew, table, count, bytes} from '../dom.js';
 import {get} from '../net.js';
-import {t, currentLanguage} from '../words.js';
+import {t, tn, currentLanguage} from '../words.js';
 import {brokerLink, rateOf} from './brokers.js';
 import {findingList} from './health.js';
 
@@ -11,16 +11,19 @@ export function open(main) {
   const planned = h('section', {class: 'card', hidden: true});
   const carries = h('section', {class: 'card', hidden: true});
   const state = h('span', {class: 'soft'});
+  const left = h('p', {class: 'card', hidden: true});
   main.append(
     h('div', {class: 'head'}, h('h1', {}, t('moves')), state),
-    h('div', {class: 'stack'}, body, carries, planned),
+    h('div', {class: 'stack'}, left, body, carries, planned),
   );
   let asked = 0;
 
   async function load() {
     asked = Date.now();
-    const {moves, plan, planned: all, balance, carried, outlook, startsInMs, findings} = await get('moves');
+    const {moves, plan, planned: all, balance, remaining, carried, outlook, startsInMs, findings} = await get('moves');
     renew(state, balance ? t('balance_' + balance) : '');
+    left.hidden = !remaining?.partitions;
+    renew(left, left.hidden ? null : forecast(remaining));
     renew(
       planned,
       plan.length
@@ -79,6 +82,18 @@ export function open(main) {
       }
     },
   };
+}
+
+function forecast(remaining) {
+  const seconds = Math.ceil(remaining.timeMs / 1000);
+  return [
+    tn('left_partitions', remaining.partitions),
+    remaining.bytes > 0 && t('left_bytes', {size: bytes(remaining.bytes)}),
+    seconds >= 120 && t('left_minutes', {n: count(Math.round(seconds / 60))}),
+    seconds < 120 && t('left_seconds', {n: seconds}),
+  ]
+    .filter(Boolean)
+    .join(' · ');
 }
 
 function loadTable(outlook, carried) {

@@ -124,7 +124,7 @@ public final class FakeNode
   public volatile Optional<BackupStatus> backup = Optional.empty();
 
   public volatile int plannedMoves = 1;
-  public BalanceOutlook outlook = new BalanceOutlook(Map.of(), List.of(), 0);
+  public BalanceOutlook outlook = new BalanceOutlook(Map.of(), List.of(), 0, Optional.empty());
   public volatile List<Denial> denials = List.of();
 
   /**

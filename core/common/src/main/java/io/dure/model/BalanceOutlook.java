@@ -1,5 +1,6 @@
 package io.dure.model;
 
+import io.dure.codec.Tag;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -10,9 +11,22 @@ import java.util.Optional;
  *
  * @param brokers by ID
  * @param startsInMs the time for which planned moves still wait to see whether an imbalance lasts
+ * @param remaining empty if the controller runs release 0.5.0
  */
 public record BalanceOutlook(
-    Map<Integer, Broker> brokers, List<Problem> problems, long startsInMs) {
+    Map<Integer, Broker> brokers,
+    List<Problem> problems,
+    long startsInMs,
+    @Tag(0) Optional<Remaining> remaining) {
+  /**
+   * What all planned moves and those in progress have yet to do.
+   *
+   * @param partitions a partition counts once, even if it moves twice
+   * @param bytes to be copied; empty while the size of one of the partitions is not reported
+   * @param timeMs an estimate; empty until progress has been observed
+   */
+  public record Remaining(int partitions, Optional<Long> bytes, Optional<Long> timeMs) {}
+
   /**
    * Values that are not reported are empty.
    *

@@ -28,6 +28,15 @@ public record BalanceReport(
     return Optional.ofNullable(outlook.brokers().get(broker));
   }
 
+  /** Returns what is left to do. The lists of moves are truncated, so they are only a fallback. */
+  public BalanceOutlook.Remaining remaining() {
+    return outlook
+        .remaining()
+        .orElseGet(() ->
+            new BalanceOutlook.Remaining(
+                plan.size() + moving.size(), Optional.empty(), Optional.empty()));
+  }
+
   /** Returns the number of brokers that could take the replicas of this one. */
   public long openBrokersExcept(int broker) {
     return brokers.entrySet().stream()

@@ -84,9 +84,8 @@ final class BalanceCommand implements Callable<Integer> {
           terminalOutput,
           () -> {
             BalanceReport now = BalanceView.read(cluster.connection().dureAdmin());
-            int left = now.plan().size() + now.moving().size();
-            return new Progress.Step(
-                left, Plural.count(left, "partition") + " left to move" + delay(now));
+            int left = now.remaining().partitions();
+            return BalanceView.progress(now, left, leftToMove(left) + delay(now));
           });
       return conclude(
           BalanceView.read(cluster.connection().dureAdmin()),
@@ -118,6 +117,10 @@ final class BalanceCommand implements Callable<Integer> {
     return 0;
   }
 
+  private static String leftToMove(int partitions) {
+    return Plural.count(partitions, "partition") + " left to move";
+  }
+
   private static String delay(BalanceReport view) {
     long ms = view.outlook().startsInMs();
     return ms > 0 ? "; starting within %d s if the imbalance lasts".formatted(ms / 1000) : "";
@@ -132,6 +135,11 @@ final class BalanceCommand implements Callable<Integer> {
     new OutlookView(view).printBrokers(terminalOutput);
     printMoves("in progress", view.moving(), "", terminalOutput);
     printMoves("planned", view.plan(), delay(view), terminalOutput);
+    int left = view.remaining().partitions();
+    if (left > 0) {
+      terminalOutput.blank();
+      terminalOutput.line(leftToMove(left) + BalanceView.forecast(view.remaining()));
+    }
   }
 
   private static void printMoves(

@@ -3,10 +3,14 @@ package io.dure.cli.cluster;
 import static io.dure.text.Json.object;
 
 import io.dure.cli.client.DureAdmin;
+import io.dure.cli.terminal.Progress;
+import io.dure.model.BalanceOutlook.Remaining;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.BalanceReport.Move;
+import io.dure.text.Bytes;
 import io.dure.text.MoveTexts;
+import io.dure.text.Units;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -38,6 +42,21 @@ public final class BalanceView {
 
   static List<String> reasons(Move move) {
     return move.reasons().stream().map(it -> MoveTexts.ENGLISH.of(it.code(), it.values())).toList();
+  }
+
+  /** Returns a step with the bytes and the time that all moves still need, where they are known. */
+  static Progress.Step progress(BalanceReport report, long left, String text) {
+    return new Progress.Step(
+        left, text, forecast(report.remaining()), report.remaining().timeMs().isPresent());
+  }
+
+  static String forecast(Remaining remaining) {
+    return remaining
+            .bytes()
+            .filter(it -> it > 0)
+            .map(it -> ", " + Bytes.text(it) + " to copy")
+            .orElse("")
+        + remaining.timeMs().map(it -> ", about " + Units.formatDuration(it)).orElse("");
   }
 
   /** Adds a broker to, or removes it from, a setting that lists brokers. */
@@ -76,6 +95,14 @@ public final class BalanceView {
         report.moving().stream().map(BalanceView::asMap).toList(),
         "plan",
         report.plan().stream().map(BalanceView::asMap).toList(),
+        "remaining",
+        object(
+            "partitions",
+            report.remaining().partitions(),
+            "bytes",
+            report.remaining().bytes(),
+            "timeMs",
+            report.remaining().timeMs()),
         "loads",
         loads,
         "findings",

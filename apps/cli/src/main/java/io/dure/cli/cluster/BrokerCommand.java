@@ -330,7 +330,8 @@ public final class BrokerCommand {
                     .count();
             long left = Math.max(moves, ClusterView.read(admin, true).replicaCount(broker));
             boolean isVoter = isVoter(admin);
-            return new Progress.Step(
+            return BalanceView.progress(
+                now,
                 left + (isVoter ? 1 : 0),
                 "broker %d has %s left%s"
                     .formatted(

@@ -8,6 +8,14 @@ import java.util.concurrent.Callable;
 public final class Progress {
   private static final long POLL_INTERVAL_MS = 300;
 
+  /** A poll of a large cluster is expensive, so the pause after it is this many times as long. */
+  private static final int PAUSE_FACTOR = 4;
+
+  private static final long MAX_PAUSE_MS = 5_000;
+
+  /** The interval between lines in which only the detail differs. */
+  private static final long DETAIL_INTERVAL_MS = 5_000;
+
   /** The time without progress after which the operation is considered stuck. */
   private static final long STUCK_AFTER_MS = 120_000;
 
@@ -15,24 +23,43 @@ public final class Progress {
 
   /**
    * @param left the amount of remaining work; 0 when the operation is complete
+   * @param text changes with progress
+   * @param detail follows the text, and may also change without progress
+   * @param isAdvancing whether there is progress that the text does not show
    */
-  public record Step(long left, String text) {}
+  public record Step(long left, String text, String detail, boolean isAdvancing) {
+    public Step(long left, String text) {
+      this(left, text, "", false);
+    }
+  }
 
   /**
    * Waits until no work remains. Throws a {@link CommandException} if the operation stops making
    * progress.
    */
   public static void await(TerminalOutput terminalOutput, Callable<Step> poll) throws Exception {
-    long changedNs = System.nanoTime();
-    String last = "";
-    for (Step step = poll.call(); step.left() > 0; step = poll.call()) {
-      if (!step.text().equals(last)) {
-        last = step.text();
-        changedNs = System.nanoTime();
-        terminalOutput.line("  " + last);
-      } else if (System.nanoTime() - changedNs > STUCK_AFTER_MS * 1_000_000) {
+    long changedMs = nowMs();
+    long printedMs = changedMs;
+    Step printed = new Step(0, "");
+    while (true) {
+      long polledMs = nowMs();
+      Step step = poll.call();
+      long nowMs = nowMs();
+      if (step.left() <= 0) {
+        return;
+      }
+      boolean hasChanged = !step.text().equals(printed.text());
+      if (hasChanged
+          || (!step.detail().equals(printed.detail()) && nowMs - printedMs >= DETAIL_INTERVAL_MS)) {
+        printed = step;
+        printedMs = nowMs;
+        terminalOutput.line("  " + step.text() + step.detail());
+      }
+      if (hasChanged || step.isAdvancing()) {
+        changedMs = nowMs;
+      } else if (nowMs - changedMs > STUCK_AFTER_MS) {
         throw new CommandException(
-            last
+            step.text()
                 + "; no progress for "
                 + STUCK_AFTER_MS / 1_000
                 + " s; "
@@ -41,7 +68,11 @@ public final class Progress {
                 + DURE
                 + " broker balance shows pending moves. The operation continues in the background.");
       }
-      Thread.sleep(POLL_INTERVAL_MS);
+      Thread.sleep(Math.clamp(PAUSE_FACTOR * (nowMs - polledMs), POLL_INTERVAL_MS, MAX_PAUSE_MS));
     }
+  }
+
+  private static long nowMs() {
+    return System.nanoTime() / 1_000_000;
   }
 }

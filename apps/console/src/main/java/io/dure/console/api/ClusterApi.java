@@ -317,6 +317,7 @@ final class ClusterApi {
             .put("moves", moving.stream().map(move -> move.progress(sizes)).toList())
             .put("balance", report.map(it -> it.enabled() ? "on" : "paused").orElse(""))
             .put("planned", planned.size())
+            .put("remaining", report.map(BalanceReport::remaining))
             .put("carried", loads)
             .put(
                 "outlook",

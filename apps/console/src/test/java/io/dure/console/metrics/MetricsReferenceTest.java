@@ -203,7 +203,7 @@ class MetricsReferenceTest {
             Optional.of(60_000L),
             Optional.empty(),
             Optional.empty());
-    node.outlook = new BalanceOutlook(Map.of(1, filling), List.of(), 0);
+    node.outlook = new BalanceOutlook(Map.of(1, filling), List.of(), 0, Optional.empty());
     node.backup =
         new SampleBackup()
             .withPoint(1_000)

@@ -437,7 +437,8 @@ class DoctorTest {
     var waiting =
         new BalanceOutlook.Problem(
             "REPLICAS_WAIT_FOR_SPACE", List.of(3), List.of(), List.of("orders-0"), 2, 3L << 30);
-    node.outlook = new BalanceOutlook(Map.of(1, filling, 2, filling), List.of(waiting), 0);
+    node.outlook =
+        new BalanceOutlook(Map.of(1, filling, 2, filling), List.of(waiting), 0, Optional.empty());
 
     assertThat(findings())
         .map(FindingTexts.ENGLISH::description)

@@ -83,7 +83,7 @@ public final class AdminFixture {
             Map.of(NodeId.of(1), new CommandResult.BrokerLoad(700, 9)),
             List.of(new Move("my-topic", partition, from, to, 700, List.of(reason))),
             List.of(new CommandResult.OngoingReassignment("my-topic", 1, to, from, true)),
-            new BalanceOutlook(Map.of(), List.of(), 0));
+            new BalanceOutlook(Map.of(), List.of(), 0, Optional.empty()));
     cluster.controllerRequests =
         new ControllerRequestHandler((_, done) -> done.accept(Optional.of(balance)), new FakeRng());
     cluster.principal = "User:ann";

@@ -16,6 +16,7 @@ import io.dure.model.BalanceOutlook.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -24,7 +25,7 @@ import java.util.function.Supplier;
  * and the reassignments in progress. Commands that arrive during a dry run share the next one, so
  * each response reflects all changes before its command.
  *
- * <p>A response has at most 2,000 planned moves, with their reasons.
+ * <p>A response lists at most 2,000 planned moves with their reasons, and counts all of them.
  */
 final class DryRuns {
   /** The maximum number of planned moves, and of reassignments in progress, in a response. */
@@ -37,6 +38,7 @@ final class DryRuns {
   /** The IDs of the commands for the next dry run. The host limits the pending commands. */
   private final List<Long> waiting = new ArrayList<>();
 
+  private final MoveForecast forecast = new MoveForecast();
   private boolean running;
 
   private record Result(
@@ -44,7 +46,8 @@ final class DryRuns {
       List<Move> moves,
       List<CommandResult.OngoingReassignment> ongoing,
       Map<Integer, BalanceOutlook.Broker> brokers,
-      List<Problem> problems) {}
+      List<Problem> problems,
+      RemainingMoves remaining) {}
 
   DryRuns(ControllerContext context, LoadBalancingTrigger trigger, Supplier<PlanInput> inputs) {
     this.context = context;
@@ -66,6 +69,7 @@ final class DryRuns {
     waiting.clear();
     PlanInput input = inputs.get();
     ImbalanceTolerance tolerance = trigger.expectedTolerance();
+    long nowMs = context.nowMs();
     NodeId self = context.self();
     Map<String, String> defaults = context.settings().staticDefaults();
     context.compute(
@@ -83,7 +87,10 @@ final class DryRuns {
                   result.moves,
                   result.ongoing,
                   new BalanceOutlook(
-                      result.brokers, result.problems, trigger.delayMs(result.moves)));
+                      result.brokers,
+                      result.problems,
+                      trigger.delayMs(result.moves),
+                      Optional.of(forecast.observe(result.remaining, nowMs))));
           running = false;
           commandIds.forEach(id -> context.reply(id, balance));
           runNext();
@@ -101,7 +108,7 @@ final class DryRuns {
             input.layout(new BrokerBytes(input)),
             input.ifReported(tolerance),
             input.ifReported(input.settings().imbalanceTolerance()),
-            MAX_REPORTED);
+            Integer.MAX_VALUE);
     List<Problem> problems = new ArrayList<>(plan.problems());
     boolean lacksDisk =
         input.duties().keySet().stream()
@@ -111,10 +118,11 @@ final class DryRuns {
     }
     return new Result(
         isKnown ? loads.brokerLoads(input.image()) : Map.of(),
-        plan.moves(),
+        plan.moves().stream().limit(MAX_REPORTED).toList(),
         ongoing(input.image()),
         BrokerOutlooks.of(input, plan.moves(), new DiskForecast(input, settingsOf)),
-        problems);
+        problems,
+        RemainingMoves.of(input, plan.moves()));
   }
 
   private static List<CommandResult.OngoingReassignment> ongoing(ClusterImage image) {
