@@ -59,11 +59,11 @@ public final class BalanceKeys {
               "The racks for leaders, most preferred first. A partition is led in the"
                   + " first that has an in-sync replica, or else in any other.");
   public static final Setting<Long> COPY_RATE =
-      KEYS.broker("replica.copy.bytes.per.second", int64(0), 50 << 20)
+      KEYS.broker("replica.copy.bytes.per.second", int64(0), Long.MAX_VALUE)
           .with(RUNTIME_ONLY)
           .text(
               "The rate at which a broker sends data to another broker's new replicas. 0"
-                  + " pauses this.");
+                  + " pauses this. Without a limit, the new replica's disk sets the pace.");
   public static final Setting<Long> LEADER_THROTTLE =
       KEYS.broker("leader.replication.throttled.rate", int64(0), Long.MAX_VALUE)
           .with(RUNTIME_ONLY, DESCRIBED_IF_SET)

@@ -68,8 +68,7 @@ class ReplicationThrottleTest {
   void brokerThrottlesApplyOnlyToReplicasListedByTopic() {
     ClusterImage image = image(Map.of());
     PartitionId partition = new PartitionId(TOPIC, 3);
-    assertThat(ReplicationThrottle.limits(image, SELF, partition, TO))
-        .containsExactly(new Limit(RATE, TO, 50 << 20));
+    assertThat(ReplicationThrottle.limits(image, SELF, partition, TO)).isEmpty();
 
     image =
         image(
