@@ -48,6 +48,9 @@ import java.util.function.UnaryOperator;
  * Maintains the {@link RemoteRange}s of the tiered partitions that this broker leads, as {@link
  * RangeRules} decides, and moves their local start offsets. Confined to the home event loop, except
  * where stated.
+ *
+ * <p>Records leave the disks when local retention expires them. While a new replica waits, all
+ * uploaded records leave, by the same steps, so that it need not copy them.
  */
 public final class Offloader {
   private static final long ROUND_MS = 1_000;
@@ -67,9 +70,13 @@ public final class Offloader {
       Retention retention,
       boolean wasCompacted) {}
 
+  /** The tiered partitions that this broker has uploaded for a cut under this claim. */
+  private record LastCut(UUID claim, Map<PartitionId, PartitionBackup> partitions) {}
+
   private final BackupServices services;
   private final Downloads downloads;
   private final Function<PartitionId, Optional<Chunk>> tips;
+  private final Function<PartitionId, Async<Unit>> findTip;
   private final PartitionFailures failures;
   private final RecentProblems problems;
   private final RemoteCache cache;
@@ -86,17 +93,23 @@ public final class Offloader {
 
   private ClusterImage image = ClusterImage.EMPTY;
   private List<PartitionId> led = List.of();
+  private Optional<LastCut> lastCut = Optional.empty();
   private long expiryDueMs = Long.MIN_VALUE;
   private boolean isRunning;
 
   /**
    * @param tips returns the last chunk that this broker knows of a partition
+   * @param findTip looks for that chunk in the store
    */
   public Offloader(
-      BackupServices services, Downloads downloads, Function<PartitionId, Optional<Chunk>> tips) {
+      BackupServices services,
+      Downloads downloads,
+      Function<PartitionId, Optional<Chunk>> tips,
+      Function<PartitionId, Async<Unit>> findTip) {
     this.services = services;
     this.downloads = downloads;
     this.tips = tips;
+    this.findTip = findTip;
     this.failures =
         new PartitionFailures("move records to tiered storage", MAX_BACKOFF_MS, services::nowMs);
     this.problems = new RecentProblems(services);
@@ -131,13 +144,17 @@ public final class Offloader {
   public Async<Unit> onUploaded(UUID claim, Map<PartitionId, PartitionBackup> partitions) {
     refresh();
     expiryDueMs = Long.MIN_VALUE;
+    List<PartitionId> tiered = led.stream().filter(partitions::containsKey).toList();
+    var kept = new HashMap<>(partitions);
+    kept.keySet().retainAll(new HashSet<>(tiered));
+    lastCut = Optional.of(new LastCut(claim, Map.copyOf(kept)));
     return Async.each(
-        led.stream().filter(partitions::containsKey).toList(),
+        tiered,
         CONCURRENT_CHANGES,
         id -> {
           PartitionBackup uploaded = Objects.requireNonNull(partitions.get(id));
           return services
-              .onLog(id, log -> stateOf(id, log, uploaded.end()))
+              .onLog(id, log -> stateOf(id, log, uploaded.end(), false))
               .then(state -> begin(state, claim, uploaded))
               .orElse(Unit.UNIT, _ -> {});
         });
@@ -171,8 +188,12 @@ public final class Offloader {
     }
   }
 
-  /** Runs on the partition's event loop. The active segment is rolled only if it is uploaded. */
-  private State stateOf(PartitionId id, BackupLog log, long uploadedEnd) {
+  /**
+   * Runs on the partition's event loop. The active segment is rolled only if it is uploaded.
+   *
+   * @param wantsAll whether all uploaded records are to leave the disks
+   */
+  private State stateOf(PartitionId id, BackupLog log, long uploadedEnd, boolean wantsAll) {
     ClusterImage now = services.image();
     TopicSettings settings =
         services.settingsOf(now.topic(id.topic()).map(TopicImage::configs).orElse(Map.of()), now);
@@ -184,6 +205,9 @@ public final class Offloader {
       long ms = settings.get(TopicKeys.LOCAL_RETENTION_MS);
       long bytes = settings.get(TopicKeys.LOCAL_RETENTION_BYTES);
       wanted = log.expiredEnd(new Retention(ms, bytes, 0), uploadedEnd);
+      if (wantsAll) {
+        wanted = Math.max(wanted, Math.min(uploadedEnd, log.highWatermark()));
+      }
     }
     var readings =
         new RangeRules.Readings(
@@ -218,13 +242,12 @@ public final class Offloader {
     }
     failures.beginRound();
     boolean[] hasChanged = {false};
-    List<PartitionId> begun =
-        led.stream().filter(it -> image.backup().remoteOf(it).end() >= 0).toList();
+    List<PartitionId> begun = led.stream().filter(it -> hasRange(it) || hasLearners(it)).toList();
     Async.each(
-            begun.stream().filter(failures::isDue).toList(),
+            begun.stream().filter(it -> failures.isDue(it) || hasLearners(it)).toList(),
             CONCURRENT_READS,
             id ->
-                step(id)
+                (hasLearners(id) ? stepWithLearners(id) : step(id, false))
                     .accept(it -> hasChanged[0] |= it)
                     .onFailure(e -> problems.onFailure(id, e))
                     .orElse(Unit.UNIT, e -> failures.add(id, e)))
@@ -235,16 +258,72 @@ public final class Offloader {
         });
   }
 
+  private boolean hasRange(PartitionId id) {
+    return image.backup().remoteOf(id).end() >= 0;
+  }
+
+  private boolean hasLearners(PartitionId id) {
+    return image.partition(id).filter(it -> !it.learners().isEmpty()).isPresent();
+  }
+
+  /** Lets a waiting learner copy as soon as a step fails, or cannot extend the range. */
+  private Async<Boolean> stepWithLearners(PartitionId id) {
+    return services
+        .onLog(id, BackupLog::hasWaitingLearner)
+        .orElse(false, _ -> {})
+        .then(isWaiting -> {
+          if (!failures.isDue(id)) {
+            return release(id).map(_ -> false);
+          } else if (!isWaiting) {
+            return hasRange(id) ? step(id, false) : Async.of(false);
+          }
+          return findTip
+              .apply(id)
+              .then(_ -> beginWithLastCut(id))
+              .then(_ -> step(id, true))
+              .onFailure(_ -> release(id).andAlways(() -> {}));
+        });
+  }
+
+  private Async<Unit> release(PartitionId id) {
+    return services
+        .onLog(
+            id,
+            log -> {
+              log.releaseLearners();
+              return Unit.UNIT;
+            })
+        .orElse(Unit.UNIT, _ -> {});
+  }
+
+  /** The controller rejects the range unless the claim of that cut is still the newest. */
+  private Async<Unit> beginWithLastCut(PartitionId id) {
+    Optional<PartitionBackup> uploaded = lastCut.map(it -> it.partitions().get(id));
+    if (uploaded.isEmpty()) {
+      return Async.DONE;
+    }
+    UUID claim = lastCut.orElseThrow().claim();
+    return services
+        .onLog(id, log -> stateOf(id, log, uploaded.get().end(), true))
+        .then(state -> begin(state, claim, uploaded.get()))
+        .orElse(Unit.UNIT, _ -> {});
+  }
+
   /**
    * Extends, measures, indexes and expires the range once, and returns whether that has made
    * progress. A failure to expire records does not keep others on disk.
    */
-  private Async<Boolean> step(PartitionId id) {
+  private Async<Boolean> step(PartitionId id, boolean hasWaitingLearner) {
     long uploadedEnd = tips.apply(id).map(Chunk::end).orElse(0L);
-    Async<State> current = services.onLog(id, log -> stateOf(id, log, uploadedEnd));
+    Async<State> current =
+        services.onLog(id, log -> stateOf(id, log, uploadedEnd, hasWaitingLearner));
     Function<State, Async<Boolean>> rest =
         state ->
             Async.defer(() -> extend(state))
+                .then(isExtended ->
+                    hasWaitingLearner && !isExtended
+                        ? release(id).map(_ -> false)
+                        : Async.of(isExtended))
                 .then(isExtended ->
                     (isExtended ? current : Async.of(state))
                         .then(this::measure)

@@ -17,6 +17,7 @@ import io.dure.model.BackupFloor;
 import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
 import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.runtime.partition.api.BackupLog;
 import io.dure.runtime.partition.api.Partitions;
 import java.util.ArrayDeque;
@@ -75,6 +76,11 @@ final class PartitionUpload {
 
   Optional<Chunk> tip() {
     return uploaded.flatMap(UploadedEnd::tip).map(UploadedEnd.Tip::chunk);
+  }
+
+  /** Finds the {@link #tip} in the store, unless it is known. */
+  Async<Unit> findTip() {
+    return tip().isPresent() ? Async.DONE : exclusively(load(BackupLog::view)).map(_ -> Unit.UNIT);
   }
 
   /** Returns the offset up to which the partition is known to be uploaded, or 0. */

@@ -77,7 +77,8 @@ public final class Uploader {
         new Offloader(
             services,
             downloads,
-            id -> Optional.ofNullable(uploads.get(id)).flatMap(PartitionUpload::tip));
+            id -> Optional.ofNullable(uploads.get(id)).flatMap(PartitionUpload::tip),
+            id -> isAllowed(id) ? uploadOf(id).findTip() : Async.DONE);
     this.copier = new SpanCopier(services, downloads, offloader.problems(), this::isAuthorized);
   }
 

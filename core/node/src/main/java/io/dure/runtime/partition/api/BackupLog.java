@@ -60,6 +60,12 @@ public interface BackupLog {
    */
   boolean offload();
 
+  /** Returns whether a new replica waits for the uploaded records to leave the disks. */
+  boolean hasWaitingLearner();
+
+  /** Lets the new replicas copy the records that are on the disks. */
+  void releaseLearners();
+
   /** Returns whether the disk is too full to keep the files of a pinned view. */
   boolean isNearlyFull();
 

@@ -90,6 +90,7 @@ public record HostedBackupLog(ReplicaHost host) implements BackupLog {
     }
     host.log().prepareRead(range.end(), 1);
     host.log().prepareStart(range.end());
+    host.services().learnerWaits().onOffloaded(host.partition().image());
     // The replica takes further steps, which must not end halfway.
     return host.log()
         .files()
@@ -99,6 +100,16 @@ public record HostedBackupLog(ReplicaHost host) implements BackupLog {
               host.start().moveTo(range.end());
               return true;
             }));
+  }
+
+  @Override
+  public boolean hasWaitingLearner() {
+    return host.services().learnerWaits().isWaiting(host.partition().image());
+  }
+
+  @Override
+  public void releaseLearners() {
+    host.services().learnerWaits().end(host.id());
   }
 
   private <T> T change(Supplier<T> step) {

@@ -98,7 +98,7 @@ final class FollowerSender {
     try {
       records =
           image.isLearner(wanted.to())
-              ? forLearner(wanted, upTo)
+              ? forLearner(wanted, upTo, image)
               : read(wanted, upTo, GroupCommitLog.PUSH_BYTES, CATCH_UP_BYTES);
     } catch (DiskException e) {
       if (!e.isCorrupt()) {
@@ -114,14 +114,18 @@ final class FollowerSender {
   }
 
   /**
-   * Reads records for a learner. Returns empty if a throttle or queue limit applies; the core
-   * retries on the next tick.
+   * Reads records for a learner. Returns empty if a throttle, a queue limit or {@link LearnerWaits}
+   * applies; the core retries on the next tick.
    */
-  private Optional<BatchSpan> forLearner(ReplicaEffect.SendRecords wanted, long upTo) {
+  private Optional<BatchSpan> forLearner(
+      ReplicaEffect.SendRecords wanted, long upTo, PartitionImage image) {
     List<ReplicationThrottle.Limit> limits = services.copyLimits(id, wanted.to());
     long nowMs = context.clock().nowMs();
     int allowed = context.replicationThrottle().allowed(limits, GroupCommitLog.PUSH_BYTES, nowMs);
-    if (allowed == 0) {
+    if (allowed == 0
+        || services
+            .learnerWaits()
+            .holds(image, groupCommitLog.log(), wanted.from(), services.metadata().image())) {
       return Optional.empty();
     }
     Optional<BatchSpan> records = read(wanted, upTo, allowed, LEARNER_BYTES);

@@ -40,6 +40,7 @@ public final class ReplicaServices {
   private final PartitionMetrics metrics = new PartitionMetrics();
   private final ReadFailureLog readFailures = new ReadFailureLog();
   private final TopicTraffic traffic;
+  private final LearnerWaits learnerWaits;
   private Optional<RemoteLogs> remoteLogs = Optional.empty();
   private TeamStorage teamStorage = new TeamStorage();
 
@@ -65,6 +66,7 @@ public final class ReplicaServices {
     this.context = context;
     this.metadata = metadata;
     this.traffic = new TopicTraffic(id -> metadata.image().topic(id).isPresent());
+    this.learnerWaits = new LearnerWaits(context.clock());
     this.replicaSettings = replicaSettings;
     this.brokerRequests = brokerRequests;
     this.appliedImage = appliedImage;
@@ -123,6 +125,10 @@ public final class ReplicaServices {
     return traffic;
   }
 
+  public LearnerWaits learnerWaits() {
+    return learnerWaits;
+  }
+
   FirstWriteQueue<LogDirectory> firstWrites() {
     return firstWrites;
   }
@@ -153,6 +159,7 @@ public final class ReplicaServices {
 
   void onResigned(PartitionId partition) {
     catchUpWindows.values().forEach(window -> window.remove(partition));
+    learnerWaits.forget(partition);
   }
 
   void onFollowerProgress(NodeId node) {
