@@ -159,7 +159,13 @@ public final class Node {
             brokerRpcClient);
     partitions.setTeamStorage(teamStorage);
     this.teamMeter =
-        new TeamMeter(contexts.getFirst(), this::completeImage, partitions, requests, teamStorage);
+        new TeamMeter(
+            contexts.getFirst(),
+            this::completeImage,
+            partitions,
+            partitions::measureTeams,
+            requests,
+            teamStorage);
     teamMeter.registerWith(peerEvents.brokerHandlers());
     this.catchUp = new MetadataCatchUp(contexts.getFirst(), metadata.published(), requests);
     new ControllerCheck(contexts.getFirst(), metadata, requests)

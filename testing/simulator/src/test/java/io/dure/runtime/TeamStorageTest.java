@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -110,6 +111,32 @@ class TeamStorageTest {
       assertThat(reading.usage().storedBytes()).isCloseTo(committedBytes, withPercentage(10));
       assertThat(reading.usage().bytesInPerSecond()).isPositive();
     }
+  }
+
+  /** A turn through all idle replicas takes longer than this test waits. */
+  @Test
+  @Tag("slow")
+  void usageFollowsWritesAndDeletionsAmongManyIdlePartitions() {
+    TopicId idle = client.createTopic("web.idle", 6_000, 1);
+    cluster.runForMs(10_000);
+
+    for (int i = 0; i < 20; i++) {
+      client.produceUntilCommitted(new PartitionId(idle, 299 * i), VALUE);
+    }
+    cluster.runForMs(2_100);
+    TeamStorage.Reading written = reading();
+    client.execute(new Command.DeleteTopics(List.of(new Command.TopicRef.ByName("web.idle"))));
+    cluster.runForMs(2_100);
+
+    assertThat(written.isComplete()).isTrue();
+    assertThat(written.usage().partitions()).isEqualTo(6_003);
+    assertThat(written.usage().liveBytes()).isCloseTo(20L * VALUE.length(), withPercentage(10));
+    assertThat(reading().isComplete()).isTrue();
+    assertThat(reading().usage().liveBytes()).isZero();
+  }
+
+  private TeamStorage.Reading reading() {
+    return client.controller().teamStorage().reading("web").orElseThrow();
   }
 
   @Test

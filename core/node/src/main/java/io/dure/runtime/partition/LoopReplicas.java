@@ -30,6 +30,7 @@ import io.dure.runtime.peer.BrokerRequests;
 import io.dure.runtime.peer.PeerMessage;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -50,6 +51,7 @@ public final class LoopReplicas {
   private final ReplicaTicker ticker;
   private final Compactor compactor;
   private final TeamLogs teamLogs;
+  private final TeamSums teamSums;
   private final Scrubber scrubber;
   private final LoadReporter loads;
   private final ProducerMemory producerMemory;
@@ -85,7 +87,8 @@ public final class LoopReplicas {
         new ReplicaTicker(
             this::hosts, () -> context.peerLiveness().allReachable(image().brokers()));
     this.compactor = new Compactor(context, brokerRequests, this::compactionCheckMs, this::hosts);
-    this.teamLogs = new TeamLogs(services, compactor, this::hosts);
+    this.teamLogs = new TeamLogs(services, compactor, this::hostsById, ticker);
+    this.teamSums = new TeamSums(services, this::hostsById, ticker, teamLogs::hiddenBytes);
     this.scrubber = new Scrubber(context, brokerRequests, this::hosts, metrics().scrub());
 
     this.producerMemory =
@@ -141,6 +144,14 @@ public final class LoopReplicas {
 
   Compactor compactor() {
     return compactor;
+  }
+
+  private Map<PartitionId, ReplicaHost> hostsById() {
+    return assigned.open();
+  }
+
+  TeamSums teamSums() {
+    return teamSums;
   }
 
   TeamLogs teamLogs() {

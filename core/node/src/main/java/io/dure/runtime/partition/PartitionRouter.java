@@ -50,6 +50,7 @@ import io.dure.runtime.partition.repair.DamageRepairs;
 import io.dure.runtime.partition.replica.CommitWatchers;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.runtime.partition.replica.ReplicaInbox;
+import io.dure.runtime.team.LoopUsage;
 import io.dure.runtime.team.TeamStorage;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
@@ -330,6 +331,11 @@ public final class PartitionRouter implements Partitions {
     Map<TopicId, Traffic> sum = new HashMap<>();
     replicasByLoop.forEach(it -> it.traffic().addTo(sum));
     return sum;
+  }
+
+  /** Returns what the teams use of each loop. Only one caller may measure. */
+  public void measureTeams(Executor caller, Consumer<List<LoopUsage>> done) {
+    gather(0, new ArrayList<>(), (loop, all) -> all.add(loop.teamSums().measure()), caller, done);
   }
 
   private static LocalReplica localReplica(LoopReplicas loop, ReplicaHost host) {

@@ -73,6 +73,10 @@ final class ReplicaTicker {
     waiting.add(host);
   }
 
+  Stream<ReplicaHost> busy() {
+    return Stream.concat(waiting.stream(), streaming.stream());
+  }
+
   void remove(ReplicaHost host) {
     waiting.remove(host);
     streaming.remove(host);

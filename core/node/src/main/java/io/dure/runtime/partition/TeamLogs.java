@@ -1,6 +1,7 @@
 package io.dure.runtime.partition;
 
 import io.dure.base.DiskException;
+import io.dure.base.PartitionId;
 import io.dure.log.PartitionLog;
 import io.dure.log.SpacePressure;
 import io.dure.metadata.ClusterImage;
@@ -10,9 +11,7 @@ import io.dure.runtime.partition.repair.Compactor;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.runtime.partition.replica.ReplicaServices;
 import io.dure.runtime.partition.replica.ReplicaUpkeep;
-import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -46,16 +45,22 @@ final class TeamLogs {
 
   private final ReplicaServices services;
   private final Compactor compactor;
-  private final Supplier<Collection<ReplicaHost>> hosts;
+  private final Supplier<Map<PartitionId, ReplicaHost>> hosts;
+  private final ChangedReplicas changed;
   private final Map<ReplicaHost, Hidden> hidden = new HashMap<>(0);
   private long nextRoundMs = Long.MIN_VALUE;
   private long rounds;
   private boolean hadTeams;
 
-  TeamLogs(ReplicaServices services, Compactor compactor, Supplier<Collection<ReplicaHost>> hosts) {
+  TeamLogs(
+      ReplicaServices services,
+      Compactor compactor,
+      Supplier<Map<PartitionId, ReplicaHost>> hosts,
+      ReplicaTicker ticker) {
     this.services = services;
     this.compactor = compactor;
     this.hosts = hosts;
+    this.changed = new ChangedReplicas(ticker, () -> hosts.get().keySet());
   }
 
   void onTick(long nowMs) {
@@ -67,7 +72,11 @@ final class TeamLogs {
     rounds++;
     hadTeams = !image.teams().isEmpty();
     hidden.keySet().removeIf(ReplicaHost::isClosed);
-    for (ReplicaHost host : List.copyOf(hosts.get())) {
+    for (PartitionId id : changed.nextRound(image, services.teamStorage())) {
+      ReplicaHost host = hosts.get().get(id);
+      if (host == null) {
+        continue;
+      }
       try {
         if (!host.isClosed()) {
           check(host, limitedTeamOf(host, image));

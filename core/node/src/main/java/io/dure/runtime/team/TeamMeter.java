@@ -1,8 +1,10 @@
 package io.dure.runtime.team;
 
+import io.dure.base.Identity;
 import io.dure.base.NodeId;
 import io.dure.base.TopicId;
 import io.dure.metadata.BrokerImage;
+import io.dure.metadata.ClusterDelta;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
@@ -20,12 +22,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
  * Measures the partitions of teams that this node leads, once a second. It sends the sums to all
  * other brokers, and passes the total of all reports to {@link TeamStorage}. Does nothing in a
- * cluster without teams. Confined to the metadata loop, except for {@link #traffic}.
+ * cluster without teams, and otherwise only reads what has changed. Confined to the metadata loop,
+ * except for {@link #traffic}.
  */
 public final class TeamMeter {
   public static final long INTERVAL_MS = 1_000;
@@ -59,26 +65,34 @@ public final class TeamMeter {
   private final LoopContext context;
   private final Supplier<ClusterImage> images;
   private final Partitions partitions;
+  private final BiConsumer<Executor, Consumer<List<LoopUsage>>> loops;
   private final BrokerRequests requests;
   private final TeamStorage storage;
   private final Map<NodeId, Report> reports = new HashMap<>();
   private volatile Map<String, Flow> flows = Map.of();
-  private Optional<Map<TopicId, Traffic>> lastTraffic = Optional.empty();
+
+  /** The number of partitions of each team in {@link #counted}. */
+  private final Map<String, Integer> expected = new HashMap<>();
+
+  private ClusterImage counted = ClusterImage.EMPTY;
   private long lastMs;
   private boolean isMeasuring;
 
   /**
    * @param images returns the image with the deleted topics
+   * @param loops measures the event loops
    */
   public TeamMeter(
       LoopContext context,
       Supplier<ClusterImage> images,
       Partitions partitions,
+      BiConsumer<Executor, Consumer<List<LoopUsage>>> loops,
       BrokerRequests requests,
       TeamStorage storage) {
     this.context = context;
     this.images = images;
     this.partitions = partitions;
+    this.loops = loops;
     this.requests = requests;
     this.storage = storage;
   }
@@ -96,11 +110,7 @@ public final class TeamMeter {
             partitions.listReplicas(
                 context.loop(),
                 replicas -> {
-                  ClusterImage image = images.get();
-                  Map<TopicId, TeamUsage> topics = led(replicas, image);
-                  topics
-                      .keySet()
-                      .removeIf(it -> !teamOf(it, image).equals(Optional.of(request.team())));
+                  Map<TopicId, TeamUsage> topics = led(replicas, images.get(), request.team());
                   respond.accept(Optional.of(new DescribeTeamTopics.Response(topics)));
                 }));
   }
@@ -110,30 +120,35 @@ public final class TeamMeter {
     return flows.getOrDefault(team, Flow.NONE).total();
   }
 
+  /** One measurement follows the removal of the last team, which releases what the loops hold. */
   public void tick() {
-    if (images.get().teams().isEmpty()) {
-      lastTraffic = Optional.empty();
-      flows = Map.of();
-      storage.update(Map.of(), 1, context.clock().nowMs());
-    } else if (!isMeasuring) {
+    if (!isMeasuring && !(images.get().teams().isEmpty() && counted.teams().isEmpty())) {
       isMeasuring = true;
-      partitions.listReplicas(context.loop(), this::onMeasured);
+      loops.accept(context.loop(), this::onMeasured);
     }
   }
 
-  private void onMeasured(List<Partitions.LocalReplica> replicas) {
+  private void onMeasured(List<LoopUsage> usages) {
     isMeasuring = false;
     ClusterImage image = images.get();
     long nowMs = context.clock().nowMs();
-    measureFlows(image, nowMs);
+    Map<String, LedLogs> logs = new HashMap<>();
+    Map<String, Traffic> added = new HashMap<>();
+    for (LoopUsage usage : usages) {
+      usage.logs().forEach((team, it) -> logs.merge(team, it, LedLogs::plus));
+      usage.newTraffic().forEach((team, it) -> added.merge(team, it, Traffic::plus));
+    }
+    // The first measurement has the traffic from before there were teams.
+    measureFlows(image, counted.teams().isEmpty() ? Map.of() : added, nowMs);
+    countPartitions(image);
     Map<String, TeamUsage> own = new TreeMap<>();
-    flows.forEach((team, flow) ->
-        own.put(
-            team,
-            new TeamUsage(0, 0, 0, (long) flow.bytesInPerSecond, (long) flow.bytesOutPerSecond)));
-    led(replicas, image)
-        .forEach((topic, usage) ->
-            teamOf(topic, image).ifPresent(it -> own.merge(it, usage, TeamUsage::plus)));
+    for (Team team : image.teams().all()) {
+      Flow flow = flows.getOrDefault(team.name(), Flow.NONE);
+      own.put(
+          team.name(),
+          new TeamUsage(0, 0, 0, (long) flow.bytesInPerSecond, (long) flow.bytesOutPerSecond)
+              .plus(logs.getOrDefault(team.name(), LedLogs.NONE).usage(maxUncountedBytes(team))));
+    }
     NodeId self = context.settings().self();
     reports.put(self, new Report(own, nowMs));
     List<NodeId> live =
@@ -149,15 +164,7 @@ public final class TeamMeter {
     storage.update(readings(image), live.size(), nowMs);
   }
 
-  private void measureFlows(ClusterImage image, long nowMs) {
-    Map<TopicId, Traffic> traffic = partitions.traffic();
-    Map<TopicId, Traffic> earlier = lastTraffic.orElse(traffic);
-    Map<String, Traffic> added = new HashMap<>();
-    traffic.forEach((topic, now) ->
-        teamOf(topic, image)
-            .ifPresent(it ->
-                added.merge(
-                    it, now.minus(earlier.getOrDefault(topic, Traffic.NONE)), Traffic::plus)));
+  private void measureFlows(ClusterImage image, Map<String, Traffic> added, long nowMs) {
     Map<String, Flow> next = new HashMap<>();
     for (Team team : image.teams().all()) {
       Flow flow = flows.getOrDefault(team.name(), Flow.NONE);
@@ -166,43 +173,58 @@ public final class TeamMeter {
           flow.after(added.getOrDefault(team.name(), Traffic.NONE), Math.max(1, nowMs - lastMs)));
     }
     flows = next;
-    lastTraffic = Optional.of(traffic);
     lastMs = nowMs;
   }
 
-  /** Returns the usage of the replicas that this node leads, by topic. */
-  private Map<TopicId, TeamUsage> led(List<Partitions.LocalReplica> replicas, ClusterImage image) {
+  private static long maxUncountedBytes(Team team) {
+    return Math.max(MAX_HIDDEN_BYTES, team.limits().storageBytes().orElse(0L));
+  }
+
+  /** Returns the usage of a team's replicas that this node leads, by topic. */
+  private Map<TopicId, TeamUsage> led(
+      List<Partitions.LocalReplica> replicas, ClusterImage image, String team) {
     Optional<NodeId> self = Optional.of(context.settings().self());
     Map<TopicId, TeamUsage> topics = new HashMap<>();
-    Map<String, Long> uncounted = new HashMap<>();
+    long uncounted = image.teams().team(team).map(TeamMeter::maxUncountedBytes).orElse(0L);
     for (Partitions.LocalReplica replica : replicas) {
       TopicId topic = replica.partition().topic();
       Optional<PartitionImage> partition =
           image.partition(replica.partition()).filter(it -> it.leader().equals(self));
-      Optional<Team> team = image.topic(topic).flatMap(it -> image.teams().ofTopic(it.name()));
-      if (partition.isPresent() && team.isPresent()) {
-        int copies = partition.get().replicas().size();
-        long allowed = Math.max(MAX_HIDDEN_BYTES, team.get().limits().storageBytes().orElse(0L));
-        String name = team.get().name();
-        long hidden =
-            Math.min(replica.hiddenBytes() * copies, allowed - uncounted.getOrDefault(name, 0L));
-        uncounted.merge(name, hidden, Long::sum);
-        long bytes = replica.sizeBytes() * copies - hidden;
-        long deletedBytes = image.deletedTopic(topic).isPresent() ? bytes : 0;
-        topics.merge(topic, new TeamUsage(1, bytes, deletedBytes, 0, 0), TeamUsage::plus);
+      if (partition.isPresent()
+          && teamOf(image.topic(topic).orElseThrow(), image).equals(Optional.of(team))) {
+        LedLogs log =
+            LedLogs.of(
+                replica.sizeBytes(),
+                replica.hiddenBytes(),
+                partition.get().replicas().size(),
+                image.deletedTopic(topic).isPresent());
+        topics.merge(topic, log.usage(uncounted), TeamUsage::plus);
+        uncounted = Math.max(0, uncounted - log.hiddenBytes());
       }
     }
     return topics;
   }
 
-  private Map<String, TeamStorage.Reading> readings(ClusterImage image) {
-    Map<String, Integer> expected = new HashMap<>();
-    for (TopicImage topic : image.topics()) {
-      image
-          .teams()
-          .ofTopic(topic.name())
-          .ifPresent(it -> expected.merge(it.name(), topic.partitions().size(), Integer::sum));
+  private void countPartitions(ClusterImage image) {
+    if (!Identity.same(image.teams(), counted.teams())) {
+      expected.clear();
+      counted = ClusterImage.EMPTY;
     }
+    ClusterDelta delta = image.changedSince(counted);
+    for (TopicImage topic : delta.changedTopics()) {
+      counted.topic(topic.id()).ifPresent(old -> count(old, -1, image));
+      count(topic, 1, image);
+    }
+    delta.removedTopics().forEach(topic -> count(topic, -1, image));
+    counted = image.teams().isEmpty() ? ClusterImage.EMPTY : image;
+  }
+
+  private void count(TopicImage topic, int sign, ClusterImage image) {
+    teamOf(topic, image)
+        .ifPresent(it -> expected.merge(it, sign * topic.partitions().size(), Integer::sum));
+  }
+
+  private Map<String, TeamStorage.Reading> readings(ClusterImage image) {
     Map<String, TeamStorage.Reading> readings = new HashMap<>();
     for (Team team : image.teams().all()) {
       TeamUsage sum = TeamUsage.NONE;
@@ -216,7 +238,7 @@ public final class TeamMeter {
     return readings;
   }
 
-  private static Optional<String> teamOf(TopicId topic, ClusterImage image) {
-    return image.topic(topic).flatMap(it -> image.teams().ofTopic(it.name())).map(Team::name);
+  private static Optional<String> teamOf(TopicImage topic, ClusterImage image) {
+    return image.teams().ofTopic(topic.name()).map(Team::name);
   }
 }
