@@ -4,6 +4,7 @@ import io.dure.broker.group.TxnOffsetsSimulation;
 import io.dure.sim.backup.BackupSimulation;
 import io.dure.sim.backup.TiersSimulation;
 import io.dure.sim.balance.DiskSimulation;
+import io.dure.sim.balance.ManyMovesSimulation;
 import io.dure.sim.balance.MoveSimulation;
 import io.dure.sim.balance.TrafficSimulation;
 import io.dure.sim.combined.CombinedSimulation;
@@ -47,7 +48,8 @@ public record Level(String name, int weight, int patchSeeds, List<Simulation> si
               1,
               Simulation.of("disks", DiskSimulation::run),
               Simulation.of("traffic", TrafficSimulation::run),
-              Simulation.of("moves", MoveSimulation::run)),
+              Simulation.of("moves", MoveSimulation::run),
+              Simulation.of("many-moves", ManyMovesSimulation::run)),
           of("queues", 2, new QueueSimulation()),
           of("registry", 1, Simulation.of("registry", RegistrySimulation::run)),
           of("mirror", 2, new MirrorSimulation()),

@@ -31,6 +31,13 @@ class BalanceSimulationTest {
     assertThatCode(() -> MoveSimulation.run(seed, Trace.DISCARD)).doesNotThrowAnyException();
   }
 
+  @ParameterizedTest
+  @Tag("soak")
+  @ValueSource(longs = {0, 1, 2})
+  void hundredsOfMovesSurviveFailuresOfTheirBrokers(long seed) {
+    assertThatCode(() -> ManyMovesSimulation.run(seed, Trace.DISCARD)).doesNotThrowAnyException();
+  }
+
   @Test
   @Tag("soak")
   void dayOfEvenLoadWithBurstsCopiesNothingAndReversesNoExchange() {
