@@ -174,29 +174,33 @@ final class Cluster implements AutoCloseable {
       return;
     }
     for (int node = 1; node <= nodes; node++) {
-      Path config = directory.resolve("kafka-" + node + ".properties");
-      Files.writeString(config, kafkaConfig(node));
-      List<String> command =
-          List.of(
-              java(),
-              "-cp",
-              kafkaLib(),
-              "kafka.tools.StorageTool",
-              "format",
-              "-t",
-              KAFKA_CLUSTER_ID,
-              "-c",
-              config.toString());
-      int status =
-          new ProcessBuilder(command)
-              .redirectErrorStream(true)
-              .redirectOutput(directory.resolve("format.log").toFile())
-              .start()
-              .waitFor();
-      if (status != 0) {
-        throw new IOException(
-            "formatting failed:\n" + Files.readString(directory.resolve("format.log")));
-      }
+      format(node, address(node));
+    }
+  }
+
+  private void format(int node, String address) throws IOException, InterruptedException {
+    Path config = directory.resolve("kafka-" + node + ".properties");
+    Files.writeString(config, kafkaConfig(node, address));
+    List<String> command =
+        List.of(
+            java(),
+            "-cp",
+            kafkaLib(),
+            "kafka.tools.StorageTool",
+            "format",
+            "-t",
+            KAFKA_CLUSTER_ID,
+            "-c",
+            config.toString());
+    int status =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(directory.resolve("format.log").toFile())
+            .start()
+            .waitFor();
+    if (status != 0) {
+      throw new IOException(
+          "formatting failed:\n" + Files.readString(directory.resolve("format.log")));
     }
   }
 
@@ -216,11 +220,17 @@ final class Cluster implements AutoCloseable {
         });
   }
 
-  /** Starts one more Dure broker, which joins the others, and returns its ID. */
-  int join() {
+  /** Starts one more broker, which joins the others, and returns its ID. */
+  int join() throws IOException, InterruptedException {
     int node = nodes + 1;
+    String address = "127.0.0.1:" + FreePorts.next();
+    if (system == System.KAFKA) {
+      format(node, address);
+      start(node);
+      return node;
+    }
     BrokerCommand command =
-        dureCommand(node, "127.0.0.1:" + FreePorts.next(), "127.0.0.1:" + FreePorts.next())
+        dureCommand(node, address, "127.0.0.1:" + FreePorts.next())
             .withArguments(List.of("--join", address(1)));
     processes.put(node, BrokerProcess.start(command, directory.resolve("node-" + node + ".log")));
     return node;
@@ -252,8 +262,9 @@ final class Cluster implements AutoCloseable {
         .withWrapper(environment);
   }
 
-  private String kafkaConfig(int node) {
-    int controllerPort = ports.get(nodes + node - 1);
+  /** A broker that joins later is no controller. */
+  private String kafkaConfig(int node, String address) {
+    boolean isController = node <= nodes;
     String voters =
         IntStream.rangeClosed(1, nodes)
             .mapToObj(n -> n + "@127.0.0.1:" + ports.get(nodes + n - 1))
@@ -262,12 +273,13 @@ final class Cluster implements AutoCloseable {
     String protocol = tls.isPresent() ? "SSL" : "PLAINTEXT";
     return String.join(
         "\n",
-        "process.roles=broker,controller",
+        "process.roles=broker" + (isController ? ",controller" : ""),
         "node.id=" + node,
         "controller.quorum.voters=" + voters,
-        "listeners=%s://%s,CONTROLLER://127.0.0.1:%d"
-            .formatted(protocol, address(node), controllerPort),
-        "advertised.listeners=" + protocol + "://" + address(node),
+        "listeners=%s://%s%s"
+            .formatted(
+                protocol, address, isController ? ",CONTROLLER://" + secondAddress(node) : ""),
+        "advertised.listeners=" + protocol + "://" + address,
         "inter.broker.listener.name=" + protocol,
         "controller.listener.names=CONTROLLER",
         "listener.security.protocol.map=%s:%s,CONTROLLER:%s"

@@ -21,6 +21,7 @@ import picocli.CommandLine.Option;
       Mirroring.class,
       Backups.class,
       Tiering.class,
+      Joining.class,
       DistantStore.class,
       Large.class,
       Sizes.class,
@@ -29,7 +30,7 @@ import picocli.CommandLine.Option;
     },
     footer = "%nWithout clients: ./dev bench controller, and ./dev bench micro.",
     synopsisSubcommandLabel =
-        "(compare | load | cost | mirror | backup | tiered | store | large | sizes | registry)")
+        "(compare | load | cost | mirror | backup | tiered | join | store | large | sizes | registry)")
 final class Main {
   static final Map<String, Object> ACKS_ALL = Map.of("acks", "all");
 
