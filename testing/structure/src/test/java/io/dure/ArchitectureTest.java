@@ -52,6 +52,7 @@ class ArchitectureTest {
           "durability",
           "quorum",
           "link",
+          "writes",
           "controller",
           "balance",
           "coordinator",
@@ -220,6 +221,7 @@ class ArchitectureTest {
     allowedDependencies.put("durability", union(DATA, Set.of("replication")));
     allowedDependencies.put("quorum", union(DATA, Set.of("replication")));
     allowedDependencies.put("link", Set.of("base"));
+    allowedDependencies.put("writes", Set.of("base"));
     allowedDependencies.put("balance", Set.of("base", "model", "config", "metadata"));
     allowedDependencies.put("controller", union(DATA, Set.of("security", "metadata", "balance")));
     allowedDependencies.put("coordinator", Set.of());

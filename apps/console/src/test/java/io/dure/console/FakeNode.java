@@ -491,7 +491,8 @@ public final class FakeNode
         keptDirectories.getOrDefault(node, 0),
         Optional.empty(),
         registry.filter(_ -> node.equals(self())),
-        degraded.getOrDefault(node, List.of()));
+        degraded.getOrDefault(node, List.of()),
+        Optional.empty());
   }
 
   @Override

@@ -19,6 +19,12 @@ final class Farewell {
   /** A client whose metadata is stale may connect again within this time. */
   private static final long QUIET_MS = 300;
 
+  /**
+   * A client that cannot refresh its metadata, because a quota delays that request, keeps coming
+   * back. It is kept out for this long before the exit, which would lose its last request.
+   */
+  private static final long CLOSING_MS = 2_000;
+
   private final Clock clock;
   private final long deadlineMs;
   private final Runnable then;
@@ -43,6 +49,9 @@ final class Farewell {
         .loop()
         .execute(() -> {
           long nowMs = clock.nowMs();
+          if (nowMs >= deadlineMs - CLOSING_MS) {
+            sockets.rejectNewClients();
+          }
           long laterMs = sockets.dismissClients() ? nowMs + QUIET_MS : untilMs;
           if (index + 1 < loops.size()) {
             check(index + 1, laterMs);

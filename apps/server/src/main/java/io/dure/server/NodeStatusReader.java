@@ -1,6 +1,7 @@
 package io.dure.server;
 
 import io.dure.base.Clock;
+import io.dure.base.NodeId;
 import io.dure.broker.BrokerAssembly;
 import io.dure.model.Degraded;
 import io.dure.model.QueueProblem;
@@ -27,6 +28,7 @@ import java.util.function.Supplier;
 
 /** Collects the status of this node. Blocks briefly. Thread-safe. */
 record NodeStatusReader(
+    NodeId self,
     Node node,
     Supplier<Optional<BrokerAssembly>> broker,
     FileDisk dataDirectory,
@@ -106,6 +108,21 @@ record NodeStatusReader(
             .get()
             .flatMap(
                 it -> it.feature(RegistryFeature.class).examine(registryUrl.get().isPresent())),
-        degraded.get());
+        degraded.get(),
+        dependentProducers());
+  }
+
+  /** A producer that has disconnected counts until its batches have been forwarded. */
+  private Optional<Integer> dependentProducers() {
+    if (!node.image().isDrained(self)) {
+      return Optional.empty();
+    }
+    int connected = peers.inbound().producers().count();
+    var waiting = new CompletableFuture<Integer>();
+    node.afterForwarded(() -> waiting.complete(0));
+    return Optional.of(
+        connected > 0
+            ? connected
+            : waiting.completeOnTimeout(1, LOOPS_WAIT_MS, TimeUnit.MILLISECONDS).join());
   }
 }

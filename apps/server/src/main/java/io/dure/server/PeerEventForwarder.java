@@ -13,6 +13,7 @@ import io.dure.server.bootstrap.Admission;
 import io.dure.server.bootstrap.NodeIdentity;
 import io.dure.wire.JoinRequest;
 import io.dure.wire.PeerHello;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -147,8 +148,8 @@ final class PeerEventForwarder implements PeerEvents {
   }
 
   @Override
-  public void message(NodeId from, PeerMessage message) {
-    node.ifPresent(here -> here.onPeerMessage(from, message));
+  public void messages(NodeId from, List<PeerMessage> messages) {
+    node.ifPresent(here -> here.onPeerFrame(from, messages));
   }
 
   @Override

@@ -409,6 +409,7 @@ final class Server {
     security.connect(cluster, audit);
     var status =
         new NodeStatusReader(
+            identity.node(),
             fresh,
             () -> broker,
             disk,
@@ -483,6 +484,7 @@ final class Server {
         connectionLimit.limitFor(
             image.configs().effective(identity.node(), NetworkKeys.MAX_CONNECTIONS, connections)));
     listeners.onConfigs(image.configs(), identity.node());
+    peers.inbound().producers().setMustLeave(image.isDrainedOfLeaders(identity.node()));
     if (!serving && node.filter(Node::isServing).isPresent()) {
       serving = true;
       entry.onServing();

@@ -87,7 +87,7 @@ final class ClientAdmission {
 
   /** Returns false if the frame is now held, or was freed because the connection is closed. */
   boolean tryAdmit(ByteBuffer frame, Optional<RequestSink> sink) {
-    if (isExcess()) {
+    if (isExcess() || (!counted && accepted.sockets().rejectsNewClients())) {
       frames.free(frame);
       closeConnection.run();
     } else if (sink.isEmpty()) {

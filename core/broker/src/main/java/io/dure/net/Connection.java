@@ -30,6 +30,8 @@ import org.slf4j.LoggerFactory;
 public final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
   private static final Logger log = LoggerFactory.getLogger(Connection.class);
 
+  private static final long DEPARTURE_STEP_MS = 20;
+
   private final SocketLoop sockets;
   private final InboundConnections inbound;
   private final TransportLayer transport;
@@ -124,7 +126,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
     this.frames =
         new InboundFrames(this.transport, sockets, this, ClientAdmission.firstLimits(accepted));
     this.admission = new ClientAdmission(accepted, remote.getAddress(), frames, () -> close(""));
-    this.departure = new Departure(accepted.socket());
+    this.departure = new Departure(accepted.socket(), inbound.producers());
     this.client = new ConnectionClient(remote, () -> sockets.loop().execute(() -> close("")));
     this.requests =
         new RequestPipeline(
@@ -368,6 +370,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
   }
 
   private void afterResponses() {
+    writeTurn.onCompleted(requests.inFlightBytes());
     responses.update();
     if (responses.isOverdrawn()) {
       // Otherwise a single event loop iteration could queue a response for every connection.
@@ -471,6 +474,34 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
     if (!frames.isHolding()) {
       login.ifPresent(ConnectionLogin::check);
     }
+    checkDrain();
+  }
+
+  /** See {@link DependentProducers}. */
+  private void checkDrain() {
+    boolean isSilent = departure.checkSilence();
+    if (!departure.isAffected() || !inbound.producers().mustLeave()) {
+      return;
+    }
+    if (isSilent && requests.isEmpty() && unsent.isEmpty() && frames.isEmpty()) {
+      close("");
+    } else if (!departure.hasBegun() && client.software().survivesDisconnect()) {
+      departForDrain();
+    }
+  }
+
+  private void departForDrain() {
+    sockets.call(this, () -> depart(Departure.DRAIN_PATIENCE_MS));
+    if (departure.needsAdvance()) {
+      sockets.loop().schedule(DEPARTURE_STEP_MS, this::departForDrain);
+    }
+  }
+
+  private void depart(long patienceMs) throws IOException {
+    var _ = markUnreadWrites();
+    long idleMs = frames.isEmpty() ? idleMs() : 0;
+    boolean owesResponse = requests.owesResponse() || !unsent.isEmpty();
+    departure.advance(owesResponse, idleMs, patienceMs, inbound.nowMs());
   }
 
   @Override
@@ -480,8 +511,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
 
   @Override
   public boolean dismiss() throws IOException {
-    long idleMs = transport.isMute() ? 0 : idleMs(); // an unread socket may be full of requests
-    departure.advance(requests.owesResponse() || !unsent.isEmpty(), idleMs, inbound.nowMs());
+    depart(Departure.PATIENCE_MS);
     return departure.isPending(inbound.nowMs());
   }
 
@@ -503,6 +533,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
     frames.close();
     decodedClaim.close();
     writeTurn.close();
+    departure.onClosed();
     unsent.clear();
     responses.update();
     login.ifPresent(ConnectionLogin::close);

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
@@ -30,6 +31,7 @@ final class ConnectionEvents implements ConnectionSignals {
   private final Runnable leave;
   private final Runnable resume;
   private final Consumer<Boolean> onUnsequencedWrite;
+  private final IntSupplier requestedPauseMs;
   private final SequencedMap<String, Runnable> atEnd = new LinkedHashMap<>();
   private Optional<Runnable> whenAwaited = Optional.empty();
   private boolean isHeld;
@@ -48,14 +50,17 @@ final class ConnectionEvents implements ConnectionSignals {
    * @param leave implements {@link #closeAfterResponses}
    * @param resume starts the requests that have waited for a backlog
    * @param onUnsequencedWrite implements {@link #onUnsequencedWrite}
+   * @param requestedPauseMs implements {@link #requestedPauseMs}
    */
   ConnectionEvents(
       Supplier<ClientActivity> activity,
       LongUnaryOperator pause,
       Runnable leave,
       Runnable resume,
-      Consumer<Boolean> onUnsequencedWrite) {
+      Consumer<Boolean> onUnsequencedWrite,
+      IntSupplier requestedPauseMs) {
     this.onUnsequencedWrite = onUnsequencedWrite;
+    this.requestedPauseMs = requestedPauseMs;
     this.activity = activity;
     this.pause = pause;
     this.leave = leave;
@@ -132,6 +137,11 @@ final class ConnectionEvents implements ConnectionSignals {
   @Override
   public void onUnsequencedWrite(boolean isAcknowledged) {
     onUnsequencedWrite.accept(isAcknowledged);
+  }
+
+  @Override
+  public int requestedPauseMs() {
+    return requestedPauseMs.getAsInt();
   }
 
   @Override

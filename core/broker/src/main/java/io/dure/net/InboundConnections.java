@@ -56,6 +56,7 @@ public final class InboundConnections {
   private final ResponseMemory responseMemory;
   private final ConnectionSlots slots;
   private final RejectionLog excesses;
+  private final DependentProducers producers;
   private volatile Optional<RequestSink> sink = Optional.empty();
   private final Set<Runnable> waitingForSink = new LinkedHashSet<>();
 
@@ -71,6 +72,7 @@ public final class InboundConnections {
     this.settings = settings;
     this.slots = new ConnectionSlots(settings.maxConnections());
     this.excesses = new RejectionLog(clock);
+    this.producers = new DependentProducers(clock);
     this.clock = clock;
     this.peers = peers;
     this.overloads = new RejectionLog(clock);
@@ -90,6 +92,10 @@ public final class InboundConnections {
 
   public ConnectionSlots slots() {
     return slots;
+  }
+
+  public DependentProducers producers() {
+    return producers;
   }
 
   public long nowMs() {

@@ -21,6 +21,9 @@ final class InboundFrames {
   /** The most that Linux keeps by default in the socket of a sender that has to wait. */
   private static final int SENDER_BUFFER_BYTES = 4 << 20;
 
+  /** The most that {@link #mark} lets a client send during one throttle: a Java client's buffer. */
+  static final int MAX_UNTHROTTLED_BYTES = 32 << 20;
+
   /** The connection that receives the frames. */
   interface Receiver {
     /** Returns true while no further frame may be delivered. */
@@ -69,6 +72,15 @@ final class InboundFrames {
 
   /** The bytes that have been split into frames since the connection began. */
   private long parsedBytes;
+
+  /** The value of {@link #parsedBytes} at the last frame that no throttle has applied to. */
+  private long throttledFromBytes;
+
+  /** The value of {@link #parsedBytes} up to which a throttle is ignored. */
+  private long awaitedBytes;
+
+  /** How often a mark has found that nothing is left to read. */
+  private int timesEmpty;
 
   private boolean hasPaused;
   private boolean closed;
@@ -120,7 +132,12 @@ final class InboundFrames {
         return false;
       }
       case BAD_LENGTH -> receiver.rejectFrame(reader.announcedBytes());
-      case FRAME -> receiver.onFrame(reader.takeFrame());
+      case FRAME -> {
+        if (!receiver.isPausedBefore(0)) {
+          throttledFromBytes = parsedBytes;
+        }
+        receiver.onFrame(reader.takeFrame());
+      }
     }
     return true;
   }
@@ -129,20 +146,44 @@ final class InboundFrames {
     return claim.isWaiting()
         || held.isPresent()
         || receiver.isFull()
-        || (!reader.isMidFrame() && receiver.isPausedBefore(next.remaining()));
+        || isThrottledBefore(next.remaining());
+  }
+
+  private boolean isThrottledBefore(int bytes) {
+    return !reader.isMidFrame() && parsedBytes >= awaitedBytes && receiver.isPausedBefore(bytes);
   }
 
   /**
    * Returns a test of whether the frames that have been sent by now have been delivered. Empty if
    * the socket has always been read without delay.
+   *
+   * <p>These frames are read although the client is throttled. They still count toward its quota,
+   * so its pause grows instead.
    */
   Optional<BooleanSupplier> mark() {
     if (!hasPaused) {
       return Optional.empty();
     }
     long endBytes = parsedBytes + unparsed.remaining() + socketBytes() + SENDER_BUFFER_BYTES;
+    awaitedBytes = Math.min(endBytes, throttledFromBytes + MAX_UNTHROTTLED_BYTES);
+    int timesBefore = timesEmpty;
+    resume();
     return Optional.of(
-        () -> closed || parsedBytes >= endBytes || (!transport.isMute() && socketBytes() == 0));
+        () -> closed || parsedBytes >= endBytes || timesEmpty > timesBefore || tryEndMarks());
+  }
+
+  private boolean tryEndMarks() {
+    if (transport.isMute() || socketBytes() > 0) {
+      return false;
+    }
+    timesEmpty++;
+    awaitedBytes = 0;
+    return true;
+  }
+
+  /** Returns whether all bytes that have arrived have been delivered. */
+  boolean isEmpty() {
+    return held.isEmpty() && !unparsed.hasRemaining() && !isMidFrame() && socketBytes() == 0;
   }
 
   private int socketBytes() {
@@ -195,9 +236,7 @@ final class InboundFrames {
     if (closed || parsing) {
       return;
     }
-    if (transport.isMute()
-        ? !isPaused(unparsed)
-        : !reader.isMidFrame() && receiver.isPausedBefore(0)) {
+    if (transport.isMute() ? !isPaused(unparsed) : isThrottledBefore(0)) {
       parse(unparsed);
     }
   }
@@ -247,7 +286,11 @@ final class InboundFrames {
     Optional<ByteBuffer> frame = held;
     held = Optional.empty();
     if (!closed) {
+      // A response during this frame must not start the next one, which could overtake it.
+      boolean wasParsing = parsing;
+      parsing = true;
       frame.ifPresent(receiver::onFrame);
+      parsing = wasParsing;
       resume();
     }
   }

@@ -72,7 +72,8 @@ final class RequestPipeline {
             pause::extend,
             () -> responses.closeWhenSent(""),
             afterResponses,
-            departure::onUnsequencedWrite);
+            departure::onUnsequencedWrite,
+            departure::requestedPauseMs);
   }
 
   SocketLoop sockets() {

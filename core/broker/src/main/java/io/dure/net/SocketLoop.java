@@ -75,6 +75,7 @@ public final class SocketLoop implements IoSource {
   private ArrayList<Channel> flushing = new ArrayList<>();
   private Loop loop = Unattached.LOOP;
   private WriteTurns writeTurns = new WriteTurns(loop);
+  private boolean rejectsNewClients;
 
   public SocketLoop() {
     try {
@@ -222,10 +223,21 @@ public final class SocketLoop implements IoSource {
     return !pending.isEmpty();
   }
 
+  /** Closes further client connections at their first request, because the broker will exit. */
+  public void rejectNewClients() {
+    rejectsNewClients = true;
+  }
+
+  boolean rejectsNewClients() {
+    return rejectsNewClients;
+  }
+
   /** Returns a modifiable list of the results of {@link Channel#markUnreadWrites}. */
   List<BooleanSupplier> markUnreadWrites() {
     List<BooleanSupplier> marks = new ArrayList<>();
-    channels.forEach(channel -> channel.markUnreadWrites().ifPresent(marks::add));
+    for (Channel channel : new ArrayList<>(channels)) {
+      call(channel, () -> channel.markUnreadWrites().ifPresent(marks::add));
+    }
     return marks;
   }
 

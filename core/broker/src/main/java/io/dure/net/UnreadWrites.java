@@ -8,8 +8,9 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Delays a task until the broker has started the requests that producers without idempotence have
- * already sent to it. A connection with too many requests in flight is not read, so its socket can
- * hold batches that are much older than those that its producer now sends to a new leader.
+ * already sent to it. A connection that is throttled, or has too many requests in flight, is not
+ * read, so its socket can hold batches that are much older than those that its producer now sends
+ * to a new leader.
  *
  * <p>A task runs on one of the event loops. Thread-safe.
  */

@@ -12,8 +12,11 @@ import java.util.function.IntPredicate;
  * waits. Confined to that loop.
  */
 final class WriteTurns {
-  /** A connection may always have this much in flight. */
+  /** A connection may have this much in flight without waiting for the disk. */
   static final int FREE_BYTES = 32 << 10;
+
+  /** The limit of all these bytes. Thousands of connections would be seconds of the disk's work. */
+  static final int ALL_FREE_BYTES = 8 * FREE_BYTES;
 
   static final long POLL_MS = 2;
 
@@ -24,6 +27,7 @@ final class WriteTurns {
   /** The bytes that a connection has been allowed if it has always been waiting. */
   private long fairBytes;
 
+  private long allFreeBytes;
   private boolean isScheduled;
 
   WriteTurns(Loop loop) {
@@ -48,6 +52,9 @@ final class WriteTurns {
     /** The value of {@link #fairBytes} at which this connection has earned its request. */
     private long turn;
 
+    /** This connection's part of {@link #allFreeBytes}. */
+    private long freeBytes;
+
     private boolean isWaiting;
     private boolean isAdmitted;
 
@@ -65,7 +72,7 @@ final class WriteTurns {
         return false;
       }
       if (isAdmitted
-          || inFlightBytes + bytes <= FREE_BYTES
+          || tryStartFree(bytes, inFlightBytes)
           || (waiting.isEmpty() && disk.test(bytes))) {
         isAdmitted = false;
         return true;
@@ -79,11 +86,28 @@ final class WriteTurns {
       return false;
     }
 
+    private boolean tryStartFree(int bytes, long inFlightBytes) {
+      if (inFlightBytes + bytes > FREE_BYTES || allFreeBytes + bytes > ALL_FREE_BYTES) {
+        return false;
+      }
+      freeBytes += bytes;
+      allFreeBytes += bytes;
+      return true;
+    }
+
+    /** Must be called when requests have completed, with the size of those that remain. */
+    void onCompleted(long inFlightBytes) {
+      long released = Math.max(0, freeBytes - inFlightBytes);
+      freeBytes -= released;
+      allFreeBytes -= released;
+    }
+
     boolean isWaiting() {
       return isWaiting;
     }
 
     void close() {
+      onCompleted(0);
       if (isWaiting) {
         waiting.remove(this);
       }

@@ -18,6 +18,7 @@ import io.dure.runtime.partition.api.CopiedLogs;
 import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
+import io.dure.runtime.partition.api.Partitions.Batch;
 import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
 import io.dure.runtime.partition.api.Partitions.Failure;
 import io.dure.runtime.partition.api.Partitions.Isolation;
@@ -177,12 +178,17 @@ public class FakePartitions implements Partitions {
   }
 
   @Override
-  public void appendUnsequenced(
-      PartitionId partition,
-      UnsequencedBatch batch,
-      Executor caller,
-      Consumer<AppendOutcome> done) {
-    append(partition, batch.bytes(), -1, batch.deadlineMs(), caller, done);
+  public void append(List<Batch> batches, Executor caller) {
+    for (Batch it : batches) {
+      append(
+          it.partition(),
+          it.bytes(),
+          it.leaderEpoch(),
+          it.guard(),
+          it.deadlineMs(),
+          caller,
+          it.done());
+    }
   }
 
   @Override

@@ -11,7 +11,7 @@ class ConnectionEventsTest {
   private static final int TEN_SECONDS = 10_000;
 
   private final ConnectionEvents connectionEvents =
-      new ConnectionEvents(() -> ClientActivity.NONE, _ -> 0, () -> {}, () -> {}, _ -> {});
+      new ConnectionEvents(() -> ClientActivity.NONE, _ -> 0, () -> {}, () -> {}, _ -> {}, () -> 0);
   private int early;
 
   /** Sends a fetch followed by another request, and returns whether the fetch completed early. */
@@ -28,7 +28,12 @@ class ConnectionEventsTest {
     var resumes = new AtomicInteger();
     var events =
         new ConnectionEvents(
-            () -> ClientActivity.NONE, _ -> 0, () -> {}, resumes::incrementAndGet, _ -> {});
+            () -> ClientActivity.NONE,
+            _ -> 0,
+            () -> {},
+            resumes::incrementAndGet,
+            _ -> {},
+            () -> 0);
 
     Runnable release = events.holdLaterRequests();
     events.setBacklogged(false);

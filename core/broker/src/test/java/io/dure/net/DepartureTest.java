@@ -9,6 +9,7 @@ import io.dure.net.tls.CertificateAuthority;
 import io.dure.net.tls.ClientContext;
 import io.dure.net.tls.Tls;
 import io.dure.net.tls.TlsSettings;
+import io.dure.wire.ConnectionSignals;
 import io.dure.wire.Request;
 import io.dure.wire.RequestSink;
 import io.dure.wire.Responder;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import javax.net.SocketFactory;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -46,6 +48,7 @@ class DepartureTest {
   private final BlockingQueue<PendingRequest> received = new LinkedBlockingQueue<>();
   private final ToyServer server;
   private final RawClient client;
+  private volatile long throttleMs;
 
   DepartureTest(boolean isSecure, @TempDir Path directory) throws Exception {
     var authority = CertificateAuthority.create(directory, "ca");
@@ -80,6 +83,7 @@ class DepartureTest {
       if (acks >= 0) {
         request.signals().onUnsequencedWrite(acks > 0);
       }
+      request.signals().pause(throttleMs);
       received.add(new PendingRequest(request, responder));
     }
   }
@@ -173,6 +177,46 @@ class DepartureTest {
         });
 
     assertThat(seen).isCompletedWithValue(requests);
+  }
+
+  @Test
+  void taskLetsTheBrokerReadTheRequestsOfAThrottledClientOnlyOnce() throws Exception {
+    throttleMs = 600_000;
+    produce(0, 1).completeWithoutResponse();
+    send(0, 2);
+    send(0, 3);
+    soon().during(Duration.ofMillis(100)).until(received::isEmpty);
+
+    assertThat(CompletableFuture.supplyAsync(received::size, server.unreadWrites()).get())
+        .isEqualTo(2);
+
+    send(0, 4);
+    soon().during(Duration.ofMillis(100)).until(() -> received.size() == 2);
+  }
+
+  @Test
+  void stoppingBrokerReadsTheRequestsOfAThrottledClient() throws Exception {
+    throttleMs = 600_000;
+    produce(0, 1).completeWithoutResponse();
+    send(0, 2);
+    send(0, 3);
+    client.close();
+
+    soon().until(() -> !server.dismissClients());
+
+    assertThat(received).hasSize(2);
+  }
+
+  @Test
+  void departureAsksForAPause() throws Exception {
+    send(1, 1);
+    ConnectionSignals signals = received.take().request().signals();
+    Executor loop = server.loop(0);
+    assertThat(CompletableFuture.supplyAsync(signals::requestedPauseMs, loop).get()).isZero();
+
+    server.dismissClients();
+
+    assertThat(CompletableFuture.supplyAsync(signals::requestedPauseMs, loop).get()).isPositive();
   }
 
   @Test

@@ -181,9 +181,9 @@ final class ToyServer implements AutoCloseable {
     }
 
     @Override
-    public void message(NodeId from, PeerMessage message) {
+    public void messages(NodeId from, List<PeerMessage> frame) {
       readers.add(Thread.currentThread());
-      messages.add(message);
+      messages.addAll(frame);
     }
 
     @Override

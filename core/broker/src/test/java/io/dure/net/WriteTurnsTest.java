@@ -52,6 +52,20 @@ class WriteTurnsTest {
   }
 
   @Test
+  void manyConnectionsWithOneSmallRequestEachCannotFloodTheDisk() {
+    int bytes = 16 << 10;
+    List<WriteTurns.Client> clients =
+        Stream.generate(() -> turns.newClient(() -> {})).limit(1_500).toList();
+
+    assertThat(clients.stream().filter(it -> it.tryStart(bytes, 0, this::admit)).count())
+        .isEqualTo(WriteTurns.ALL_FREE_BYTES / bytes);
+
+    clients.get(0).onCompleted(0);
+    clients.get(1).close();
+    assertThat(new Sender(bytes).sentBytes).isEqualTo(2L * bytes);
+  }
+
+  @Test
   void connectionsGetEqualBytesWhateverTheSizeOfTheirRequests() {
     List<Sender> senders = Stream.of(LARGE, LARGE, 50_000).map(Sender::new).toList();
     makeRoom(30L * LARGE);

@@ -23,6 +23,14 @@ public record ClientSoftware(String name, String version) {
     return name.equals("apache-kafka-java");
   }
 
+  /**
+   * Returns whether the library is known to notice a closed connection at once, and to repeat the
+   * unanswered requests in order. The names that begin with {@code confluent-kafka} use librdkafka.
+   */
+  public boolean survivesDisconnect() {
+    return isJava() || name.equals("librdkafka") || name.startsWith("confluent-kafka-");
+  }
+
   /** Returns the software reported in the request, or empty if its name or version is invalid. */
   public static Optional<ClientSoftware> of(ApiVersionsRequestData request) {
     boolean named =

@@ -68,10 +68,15 @@ public interface ConnectionSignals {
   }
 
   /**
-   * Records that the client writes batches without a producer ID, so that a broker that stops must
-   * let it leave first.
+   * Records that the client writes batches without a producer ID, so that a broker that stops or is
+   * drained must let it leave first.
    */
   default void onUnsequencedWrite(boolean isAcknowledged) {}
+
+  /** Returns the throttle time with which a produce response makes room to end the connection. */
+  default int requestedPauseMs() {
+    return 0;
+  }
 
   /**
    * Closes the connection once the responses completed so far have been sent. A client requests

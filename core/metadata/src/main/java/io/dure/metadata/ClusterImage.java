@@ -189,6 +189,14 @@ public final class ClusterImage {
     return configs.isDrained(node) || configs.isLeaving(node);
   }
 
+  /** Returns whether the broker {@link #isDrained}, and leads no partition any more. */
+  public boolean isDrainedOfLeaders(NodeId node) {
+    return isDrained(node)
+        && topics().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .noneMatch(partition -> partition.leader().filter(node::equals).isPresent());
+  }
+
   /** Returns the rank of the broker's rack in {@code leader.racks}; a lower rank is preferred. */
   public int leaderRank(NodeId node) {
     return configs.leaderRacks().isEmpty() ? 0 : configs.leaderRacks().rank(rack(node));

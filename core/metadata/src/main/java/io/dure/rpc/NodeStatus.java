@@ -36,6 +36,8 @@ import java.util.stream.Stream;
  * @param registryUrl the URL of its schema registry, if its clients can reach one
  * @param registry present if it has loaded the schema registry
  * @param degraded its components that do not work
+ * @param dependentProducers the connections of producers without idempotence that still use it, if
+ *     it is drained
  */
 public record NodeStatus(
     Map<Integer, Long> unheard,
@@ -55,7 +57,8 @@ public record NodeStatus(
     @Tag(value = 5, required = true) int keptDirectories,
     @Tag(6) Optional<String> registryUrl,
     @Tag(9) Optional<RegistryStatus> registry,
-    @Tag(10) List<Degraded> degraded) {
+    @Tag(10) List<Degraded> degraded,
+    @Tag(11) Optional<Integer> dependentProducers) {
   /** The limit of the corrupt ranges that a node lists. */
   public static final int MAX_LISTED = 1_000;
 
@@ -126,7 +129,8 @@ public record NodeStatus(
         keptDirectories,
         registryUrl,
         registry,
-        degraded);
+        degraded,
+        dependentProducers);
   }
 
   public boolean isOpenToAll() {

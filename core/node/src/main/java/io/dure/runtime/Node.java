@@ -144,8 +144,7 @@ public final class Node {
               metadata.published(),
               new CoordinatorListeners(listeners),
               replicaSettings,
-              requests,
-              this::partitions));
+              requests));
     }
     this.partitions =
         new PartitionRouter(List.copyOf(replicasByLoop), metadata.published(), listeners);
@@ -255,7 +254,12 @@ public final class Node {
 
   /** Handles a message from a peer. Messages from one connection must be passed in order. */
   public void onPeerMessage(NodeId from, PeerMessage message) {
-    gate.onMessage(from, message);
+    onPeerFrame(from, List.of(message));
+  }
+
+  /** Handles the messages of one frame. Those for replicas reach each event loop in one task. */
+  public void onPeerFrame(NodeId from, List<PeerMessage> messages) {
+    gate.onFrame(from, messages);
   }
 
   /**

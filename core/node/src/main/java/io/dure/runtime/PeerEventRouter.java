@@ -6,6 +6,7 @@ import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.metadata.ControllerEventMapper;
 import io.dure.runtime.metadata.MetadataHost;
+import io.dure.runtime.partition.ByLoop;
 import io.dure.runtime.partition.LoopReplicas;
 import io.dure.runtime.partition.PartitionRouter;
 import io.dure.runtime.partition.ReplicaRequestHandlers;
@@ -59,16 +60,23 @@ final class PeerEventRouter {
     closed = true;
   }
 
-  void onMessage(NodeId from, PeerMessage message) {
-    switch (message) {
-      case PeerMessage.Replication m -> {
-        if (m.partition().equals(PartitionId.METADATA)) {
-          onMetadataLoop(() -> metadata.onReplication(from, m.message()));
-        } else {
-          onOwner(m.partition(), it -> it.onReplication(from, m));
-        }
+  /** Passes a frame's messages for replicas to their loops, and ignores any others. */
+  void onReplicaMessages(NodeId from, List<PeerMessage> messages) {
+    var byLoop = new ByLoop<PeerMessage>(replicasByLoop);
+    for (PeerMessage message : messages) {
+      if (message instanceof PeerMessage.LogStart it) {
+        byLoop.add(it.partition(), it);
+      } else if (message instanceof PeerMessage.Replication it && it.isForReplica()) {
+        byLoop.add(it.partition(), it);
       }
-      case PeerMessage.LogStart m -> onOwner(m.partition(), it -> it.onLogStart(from, m));
+    }
+    byLoop.forEach((owner, share) -> onLoop(owner.loop(), () -> owner.onMessages(from, share)));
+  }
+
+  void onControlMessage(NodeId from, PeerMessage message) {
+    switch (message) {
+      case PeerMessage.Replication m ->
+          onMetadataLoop(() -> metadata.onReplication(from, m.message()));
       case PeerMessage.Quorum m -> onMetadataLoop(() -> metadata.onQuorum(from, m));
       case PeerMessage.Snapshot m -> onMetadataLoop(() -> metadata.onSnapshot(from, m));
       case PeerMessage.Fence m -> onFence(from, m);
@@ -91,7 +99,7 @@ final class PeerEventRouter {
           onMetadataLoop(
               () -> metadataContext.sender().send(from, new PeerMessage.Pong(m.sentMs())));
       case PeerMessage.Pong m -> onMetadataLoop(() -> metadata.onPong(from, m));
-      case PeerMessage.Stall _ -> {} // handled by the gate
+      case PeerMessage.Stall _, PeerMessage.LogStart _ -> {} // handled by the gate
     }
   }
 
@@ -153,22 +161,10 @@ final class PeerEventRouter {
 
   /** Routes each fenced partition to the loop that owns it. */
   private void onFence(NodeId from, PeerMessage.Fence fence) {
-    for (int i = 0; i < replicasByLoop.size(); i++) {
-      LoopReplicas replicas = replicasByLoop.get(i);
-      List<PeerMessage.FenceOf> partitions = fence.partitions();
-      if (replicasByLoop.size() > 1) {
-        int index = i;
-        partitions =
-            partitions.stream()
-                .filter(each ->
-                    PartitionRouter.loopOf(each.partition(), replicasByLoop.size()) == index)
-                .toList();
-      }
-      if (!partitions.isEmpty()) {
-        List<PeerMessage.FenceOf> owned = partitions;
-        onLoop(replicas.loop(), () -> replicas.onFence(from, fence.controllerEpoch(), owned));
-      }
-    }
+    var byLoop = new ByLoop<PeerMessage.FenceOf>(replicasByLoop);
+    fence.partitions().forEach(each -> byLoop.add(each.partition(), each));
+    byLoop.forEach((owner, share) ->
+        onLoop(owner.loop(), () -> owner.onFence(from, fence.controllerEpoch(), share)));
   }
 
   /**

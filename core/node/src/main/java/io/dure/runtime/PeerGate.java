@@ -84,16 +84,31 @@ final class PeerGate implements Outbox {
     return outbox.waitingBytes(to);
   }
 
-  void onMessage(NodeId from, PeerMessage message) {
+  void onFrame(NodeId from, List<PeerMessage> messages) {
+    boolean isForReplicas = false;
+    for (PeerMessage message : messages) {
+      if (message.isForReplica()) {
+        isForReplicas = true;
+      } else {
+        onControlMessage(from, message);
+      }
+    }
+    // The announcement of a withdrawal can overtake these, so they do not mean that it has ended.
+    if (isForReplicas && !withdrawnPeers.contains(from)) {
+      liveness.onHeard(from);
+      if (isOpen() || from.equals(self)) {
+        router.get().onReplicaMessages(from, messages);
+      }
+    }
+  }
+
+  private void onControlMessage(NodeId from, PeerMessage message) {
     if (message instanceof PeerMessage.Stall(boolean withdrawn) && withdrawn) {
       if (withdrawnPeers.add(from)) {
         liveness.onGone(from);
         router.get().onPeerWithdrawn(from);
       }
       return;
-    }
-    if (message.isForReplica() && withdrawnPeers.contains(from)) {
-      return; // the announcement has overtaken it, so it does not mean that the peer has returned
     }
     liveness.onHeard(from);
     if (withdrawnPeers.remove(from) && connected.contains(from)) {
@@ -102,7 +117,7 @@ final class PeerGate implements Outbox {
     if (message instanceof PeerMessage.Stall) {
       liveness.onSlow(from);
     } else if (isOpen() || from.equals(self)) {
-      router.get().onMessage(from, message);
+      router.get().onControlMessage(from, message);
     }
   }
 

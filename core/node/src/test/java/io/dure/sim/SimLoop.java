@@ -103,6 +103,11 @@ public final class SimLoop implements Loop {
     wake();
   }
 
+  /** Returns the number of tasks that have been posted and have not run yet. */
+  public int waitingTasks() {
+    return tasks.size();
+  }
+
   /** Returns the number of turns that have ended. */
   long turns() {
     return blocked || scheduler.nowUs() < busyUntilUs ? turns - 1 : turns;

@@ -516,15 +516,22 @@ public final class SimNode {
         .get((connection + 1) % loops.size())
         .execute(() -> {
           try {
-            for (PeerMessage message : PeerCodec.decode(ByteBuffer.wrap(frame))) {
-              if (!dead && !lost.test(message)) {
-                node.onPeerMessage(from, message);
-              }
+            List<PeerMessage> messages = PeerCodec.decode(ByteBuffer.wrap(frame));
+            if (messages.stream().allMatch(PeerMessage::isForReplica)) {
+              deliver(from, messages);
+            } else {
+              messages.forEach(it -> deliver(from, List.of(it))); // each may kill the process
             }
           } catch (MalformedData e) {
             throw new AssertionError(e);
           }
         });
+  }
+
+  private void deliver(NodeId from, List<PeerMessage> messages) {
+    if (!dead) {
+      node.onPeerFrame(from, messages.stream().filter(lost.negate()).toList());
+    }
   }
 
   public boolean isFrozen() {

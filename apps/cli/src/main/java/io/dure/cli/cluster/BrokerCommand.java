@@ -215,6 +215,10 @@ public final class BrokerCommand {
       }
     }
 
+    void awaitProducers(Admin admin, TerminalOutput terminalOutput) throws Exception {
+      new RemainingProducers(admin, cluster.connection().dureAdmin(), broker).await(terminalOutput);
+    }
+
     /** Runs the command and returns the resulting state of the broker. */
     abstract String run(Admin admin, BalanceReport balance, TerminalOutput terminalOutput)
         throws Exception;
@@ -254,6 +258,7 @@ public final class BrokerCommand {
                 drain.leads(),
                 "broker " + broker + " leads " + Plural.count(drain.leads(), "partition"));
           });
+      awaitProducers(admin, terminalOutput);
       terminalOutput.line(
           terminalOutput.style(Style.GOOD, "broker " + broker + " is drained")
               + "; "
@@ -339,6 +344,7 @@ public final class BrokerCommand {
                         Plural.count(left, "replica"),
                         isVoter ? " and is still a metadata quorum voter" : ""));
           });
+      awaitProducers(admin, terminalOutput);
       terminalOutput.line(
           terminalOutput.style(Style.GOOD, "broker " + broker + " is empty")
               + "; it is unregistered automatically once it is stopped");

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Parameters;
         "Check that all partitions accept writes without a broker. Exits with 1 if they do not.")
 final class CanStopCommand implements Callable<Integer> {
   private static final int MAX_NAMES_SHOWN = 10;
+  private static final int MODES_TIMEOUT_MS = 30_000;
 
   @Mixin ClusterOptions cluster = new ClusterOptions();
 
@@ -67,12 +69,28 @@ final class CanStopCommand implements Callable<Integer> {
               view,
               BrokerCommand.voters(admin),
               it -> required(it, Objects.requireNonNull(configs.get(topic(it.topic())))));
-      boolean canStop = allowsOutage ? !impact.isWorthWaiting() : impact.isSafe();
-      print(impact, canStop, TerminalOutput.standard());
+      int producers = countProducers(admin, view, impact);
+      boolean canStop =
+          producers == 0 && (allowsOutage ? !impact.isWorthWaiting() : impact.isSafe());
+      print(impact, producers, canStop, TerminalOutput.standard());
       return canStop ? 0 : 1;
     } finally {
       admin.close(Duration.ZERO);
     }
+  }
+
+  /**
+   * Returns the producers that have yet to leave a drained broker. A broker in service sends them
+   * away on SIGTERM, and those of a partition that only this broker can lead never leave.
+   */
+  private int countProducers(Admin admin, ClusterView view, StopImpact impact) throws Exception {
+    boolean leadsUnprotected =
+        view.topics().stream()
+            .filter(it -> it.leader().equals(Optional.of(broker)))
+            .anyMatch(it -> impact.unprotected().contains(it.topicPartition().toString()));
+    return leadsUnprotected || BrokerModes.read(admin, MODES_TIMEOUT_MS).of(broker).isEmpty()
+        ? 0
+        : new RemainingProducers(admin, cluster.connection().dureAdmin(), broker).count(view);
   }
 
   private static ConfigResource topic(String name) {
@@ -90,7 +108,7 @@ final class CanStopCommand implements Callable<Integer> {
     return replicas == 2 && minInSync == 1 && isOwn ? 1 : Math.max(replicas / 2 + 1, minInSync);
   }
 
-  private void print(StopImpact impact, boolean canStop, TerminalOutput out) {
+  private void print(StopImpact impact, int producers, boolean canStop, TerminalOutput out) {
     if (cluster.json()) {
       out.line(
           Json.write(
@@ -100,27 +118,29 @@ final class CanStopCommand implements Callable<Integer> {
                   "losesMajority", impact.losesMajority(),
                   "indispensableVoter", impact.isIndispensableVoter(),
                   "atRisk", impact.atRisk(),
-                  "unprotected", impact.unprotected())));
+                  "unprotected", impact.unprotected(),
+                  "dependentProducers", producers)));
       return;
     }
+    boolean isWorthWaiting = impact.isWorthWaiting() || producers > 0;
     out.line(
         canStop
             ? out.style(Style.GOOD, "broker " + broker + " can be stopped")
             : out.style(
                 Style.BAD,
-                "broker "
-                    + broker
-                    + " must not be stopped"
-                    + (impact.isWorthWaiting() ? " now" : "")));
+                "broker " + broker + " must not be stopped" + (isWorthWaiting ? " now" : "")));
     if (impact.losesMajority()) {
       out.line("  the metadata quorum would lose its majority");
+    }
+    if (producers > 0) {
+      out.line("  it " + RemainingProducers.text(producers));
     }
     printNames(impact.atRisk(), "would have too few replicas in sync", out);
     printNames(impact.unprotected(), "cannot accept writes without it at any time", out);
     if (impact.isIndispensableVoter()) {
       out.line("  the metadata quorum cannot continue without it at any time");
     }
-    if (!canStop && !impact.isWorthWaiting()) {
+    if (!canStop && !isWorthWaiting) {
       out.line("Waiting does not help. Add replicas, or accept the outage with --allow-outage.");
     }
   }

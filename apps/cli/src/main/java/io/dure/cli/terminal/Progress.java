@@ -38,6 +38,12 @@ public final class Progress {
    * progress.
    */
   public static void await(TerminalOutput terminalOutput, Callable<Step> poll) throws Exception {
+    await(terminalOutput, STUCK_AFTER_MS, poll);
+  }
+
+  /** Like {@link #await}, for an operation that can pause for up to {@code stuckAfterMs}. */
+  public static void await(TerminalOutput terminalOutput, long stuckAfterMs, Callable<Step> poll)
+      throws Exception {
     long changedMs = nowMs();
     long printedMs = changedMs;
     Step printed = new Step(0, "");
@@ -57,11 +63,11 @@ public final class Progress {
       }
       if (hasChanged || step.isAdvancing()) {
         changedMs = nowMs;
-      } else if (nowMs - changedMs > STUCK_AFTER_MS) {
+      } else if (nowMs - changedMs > stuckAfterMs) {
         throw new CommandException(
             step.text()
                 + "; no progress for "
-                + STUCK_AFTER_MS / 1_000
+                + stuckAfterMs / 1_000
                 + " s; "
                 + DURE
                 + " status shows out-of-sync replicas, and "

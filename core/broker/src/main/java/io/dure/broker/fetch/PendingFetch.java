@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 
@@ -70,14 +71,21 @@ public final class PendingFetch {
     private final FetchItem item;
     private final Optional<PartitionId> partition;
     private Optional<ReadOutcome> outcome = Optional.empty();
-    private Optional<Watch> watch = Optional.empty();
     private boolean watched;
+    private boolean hasWaited;
+
+    /** Accessed only from the partition's event loop. */
+    private Watch watch = () -> {};
 
     private Slot(FetchItem item, Optional<PartitionId> partition) {
       this.item = item;
       this.partition = partition;
     }
   }
+
+  private record Read(int index, PartitionId partition, ReadRequest request) {}
+
+  private record Awaited(int index, Slot slot, long offset) {}
 
   private final Cluster cluster;
   private final Partitions partitions;
@@ -158,9 +166,11 @@ public final class PendingFetch {
     reading++; // reads may complete synchronously, and must not end the round early
     readFitting();
     changed.and(unread);
-    changed.stream()
-        .filter(index -> recordBytes(slots.get(index)) == 0)
-        .forEach(index -> read(index, ReadRequest.OFFSETS_ONLY));
+    start(
+        changed.stream()
+            .filter(index -> recordBytes(slots.get(index)) == 0)
+            .mapToObj(index -> read(index, ReadRequest.OFFSETS_ONLY))
+            .toList());
     onReadComplete();
   }
 
@@ -173,16 +183,18 @@ public final class PendingFetch {
       responseBytes = Math.min(responseBytes, foundBytes + loadBytes.getAsInt());
     }
     long left = responseBytes - foundBytes;
+    List<Read> reads = new ArrayList<>();
     for (int i = first; i >= 0; i = unread.nextSetBit(i + 1)) {
       left += recordBytes(slots.get(i)); // the read replaces them
       int wanted = wantedBytes(slots.get(i));
       if (wanted > left && i != first) {
-        return;
+        break;
       }
       unread.clear(i);
-      read(i, Math.clamp(left, 0, wanted));
+      reads.add(read(i, Math.clamp(left, 0, wanted)));
       left -= wanted;
     }
+    start(reads);
   }
 
   private boolean hasRoom() {
@@ -195,10 +207,9 @@ public final class PendingFetch {
     return Math.max(0, Math.min(slot.item.maxBytes(), limits.maxBytes()));
   }
 
-  private void read(int index, int maxBytes) {
+  private Read read(int index, int maxBytes) {
     Slot slot = slots.get(index);
     FetchItem item = slot.item;
-    reading++;
     var request =
         new ReadRequest(
             item.offset(),
@@ -209,8 +220,21 @@ public final class PendingFetch {
             limits.near(),
             lane,
             loadBytes.isPresent());
-    partitions.read(
-        slot.partition.orElseThrow(), request, loop, outcome -> onRead(index, request, outcome));
+    return new Read(index, slot.partition.orElseThrow(), request);
+  }
+
+  private void start(List<Read> reads) {
+    reading += reads.size();
+    partitions.forEachOnItsLoop(
+        reads,
+        Read::partition,
+        loop,
+        (it, caller) ->
+            partitions.read(
+                it.partition(),
+                it.request(),
+                caller,
+                outcome -> onRead(it.index(), it.request(), outcome)));
   }
 
   private void onRead(int index, ReadRequest request, ReadOutcome outcome) {
@@ -311,22 +335,31 @@ public final class PendingFetch {
       pausing = true;
       loop.schedule(REJECTION_PAUSE_MS, this::endPause);
     }
+    List<Awaited> added = new ArrayList<>();
     for (int i = 0; i < slots.size(); i++) {
       Slot slot = slots.get(i);
-      OptionalLong awaited = slot.outcome.map(this::awaitedOffset).orElse(OptionalLong.empty());
-      if (!slot.watched && awaited.isPresent()) {
-        int index = i;
-        slot.watched = true;
-        slot.watch =
-            Optional.of(
-                partitions.watch(
-                    slot.partition.orElseThrow(),
-                    awaited.getAsLong(),
-                    limits.isolation(),
-                    loop,
-                    () -> wake(index)));
+      if (!slot.watched && slot.outcome.isPresent()) {
+        OptionalLong offset = awaitedOffset(slot.outcome.get());
+        if (offset.isPresent()) {
+          slot.watched = true;
+          slot.hasWaited = true;
+          added.add(new Awaited(i, slot, offset.getAsLong()));
+        }
       }
     }
+    partitions.forEachOnItsLoop(added, it -> it.slot().partition.orElseThrow(), loop, this::watch);
+  }
+
+  /** Runs on the partition's event loop. */
+  private void watch(Awaited awaited, Executor caller) {
+    Slot slot = awaited.slot();
+    slot.watch =
+        partitions.watch(
+            slot.partition.orElseThrow(),
+            awaited.offset(),
+            limits.isolation(),
+            caller,
+            () -> wake(awaited.index()));
   }
 
   /** Returns the offset whose arrival would enlarge a read. */
@@ -380,13 +413,17 @@ public final class PendingFetch {
     }
     finished = true;
     cancelDeadline.run();
+    partitions.forEachOnItsLoop(
+        slots.stream().filter(it -> it.hasWaited).toList(),
+        it -> it.partition.orElseThrow(),
+        loop,
+        (it, _) -> it.watch.close());
     Map<FetchItem.Key, PartitionData> found = new LinkedHashMap<>();
     long left = limits.maxBytes();
     boolean first = true;
     Map<Slot, Long> passed = new LinkedHashMap<>();
     Map<Slot, Long> served = new LinkedHashMap<>();
     for (Slot slot : slots) {
-      slot.watch.ifPresent(Watch::close);
       FetchItem.Key key = slot.item.key();
       if (slot.partition.isEmpty()) {
         found.put(key, builder.unread(key));
@@ -407,7 +444,7 @@ public final class PendingFetch {
       found.put(
           key,
           slot.outcome
-              .map(o -> builder.of(key, o, fits, slot.watch.isPresent()))
+              .map(o -> builder.of(key, o, fits, slot.hasWaited))
               .orElseGet(() -> builder.unread(key)));
     }
     passed.putAll(served); // sessions and clients move the partitions with records to the end

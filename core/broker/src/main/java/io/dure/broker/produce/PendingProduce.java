@@ -106,7 +106,8 @@ final class PendingProduce {
     }
     if (acks != 0) {
       hints.addresses().forEach(leader -> response.nodeEndpoints().add(endpoint(leader)));
-      reply.send(response.setThrottleTimeMs(allowance.waitMs()));
+      reply.send(
+          response.setThrottleTimeMs(Math.max(allowance.waitMs(), signals.requestedPauseMs())));
       if (firstFailure.isPresent() && !cluster.isCurrent()) {
         signals.closeAfterResponses(); // the other brokers know the current leader, if one exists
       }

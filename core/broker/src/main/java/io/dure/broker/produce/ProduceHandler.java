@@ -10,6 +10,7 @@ import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.log.compression.Decompressor;
 import io.dure.log.format.BatchFormat;
+import io.dure.log.producer.VerificationGuard;
 import io.dure.memory.MemoryBudget;
 import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
@@ -24,7 +25,10 @@ import io.dure.txn.NamedPartition;
 import io.dure.wire.ClientActivity;
 import io.dure.wire.WireError;
 import io.dure.wire.WireRecords;
+import io.dure.writes.WriteQueue;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -287,16 +291,15 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
         : image.topic(Ids.topic(data.topicId()));
   }
 
-  /**
-   * Passes the validated batches of a request to their partitions. The transactional ones start
-   * together, when all have been validated.
-   */
+  /** Passes the batches of a request to their partitions, when all have been validated. */
   private final class Appends {
     private final RequestContext context;
     private final String transactionalId;
     private final boolean isAcknowledged;
     private final long deadlineMs;
     private final TransactionalProduce transactional;
+    private final List<Partitions.Batch> plain = new ArrayList<>();
+    private Optional<WriteQueue.Origin> origin = Optional.empty();
     private int validating = 1; // includes the handler itself until it has seen all batches
 
     Appends(
@@ -314,20 +317,26 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
       var partition = new PartitionId(topic.id(), index);
       if (BatchValidator.isTransactional(batch)) {
         transactional.add(partition, new NamedPartition(topic.storageName(), index), batch, slot);
-      } else if (BatchFormat.producerId(batch, batch.position()) == BatchFormat.NO_PRODUCER) {
-        context.signals().onUnsequencedWrite(isAcknowledged);
-        var unsequenced =
-            new Partitions.UnsequencedBatch(batch, connectionId(), isAcknowledged, deadlineMs);
-        partitions.appendUnsequenced(partition, unsequenced, context.loop(), slot::outcome);
-      } else {
-        partitions.append(
-            partition,
-            batch,
-            -1, // produce requests do not specify a leader epoch
-            deadlineMs,
-            context.loop(),
-            slot::outcome);
+        return;
       }
+      boolean hasId = BatchFormat.producerId(batch, batch.position()) != BatchFormat.NO_PRODUCER;
+      plain.add(
+          new Partitions.Batch(
+              partition,
+              batch,
+              -1, // produce requests do not specify a leader epoch
+              VerificationGuard.NONE,
+              hasId ? Optional.empty() : origin(),
+              deadlineMs,
+              slot::outcome));
+    }
+
+    private Optional<WriteQueue.Origin> origin() {
+      if (origin.isEmpty()) {
+        context.signals().onUnsequencedWrite(isAcknowledged);
+        origin = Optional.of(new WriteQueue.Origin(connectionId(), isAcknowledged));
+      }
+      return origin;
     }
 
     private long connectionId() {
@@ -337,6 +346,9 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
 
     void finishOne() {
       validating--;
+      if (validating == 0 && !plain.isEmpty()) {
+        partitions.append(plain, context.loop());
+      }
       if (validating == 0 && !transactional.isEmpty()) {
         transactionalQueues
             .computeIfAbsent(context.loop(), TransactionalProduceQueues::new)

@@ -5,6 +5,7 @@ import io.dure.base.NodeId;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.wire.JoinRequest;
 import io.dure.wire.PeerHello;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -28,10 +29,10 @@ public interface PeerEvents {
   void onPeerExited(NodeId peer);
 
   /**
-   * Called when a message arrives. Messages on a connection are delivered in the order in which
-   * they were sent.
+   * Called with the messages of one frame. Frames on a connection are delivered in the order in
+   * which they were sent.
    */
-  void message(NodeId from, PeerMessage message);
+  void messages(NodeId from, List<PeerMessage> messages);
 
   /**
    * Returns the reason to reject a peer, beyond what the two hellos alone reveal. The text

@@ -290,9 +290,7 @@ public final class PeerLinks implements Outbox {
         log.error("broker {} sent a malformed frame", from.value(), e);
         return false;
       }
-      for (PeerMessage message : messages) {
-        events.message(from, message);
-      }
+      events.messages(from, messages);
       return true;
     }
 

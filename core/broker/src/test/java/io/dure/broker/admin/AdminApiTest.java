@@ -182,7 +182,8 @@ class AdminApiTest {
             0,
             Optional.empty(),
             Optional.empty(),
-            List.of());
+            List.of(),
+            Optional.empty());
 
     assertThat(status.memory()).containsExactly(known);
   }

@@ -53,7 +53,8 @@ public final class AdminFixture {
           1,
           Optional.empty(),
           Optional.empty(),
-          List.of());
+          List.of(),
+          Optional.empty());
 
   /** The join token that every request creates. */
   String token = "secret";

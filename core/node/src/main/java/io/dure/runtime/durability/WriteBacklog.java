@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * {@link #QUEUE_MS} at its recent rate, so it has work for that long, whatever its speed. Commits
  * do not count, because a partition that lacks followers must not slow down others. Thread-safe.
  *
- * <p>Each connection may always have 32 KiB in flight. Together they get at least half of the
+ * <p>A few small requests start without asking. All requests together get at least half of the
  * disk's rate, because mirrors and restores fill the backlog without waiting. A follower drops
  * appends of 8 KiB or more once its own backlog has been above five times the limit for 250 ms, and
  * then catches up at its disk's pace.

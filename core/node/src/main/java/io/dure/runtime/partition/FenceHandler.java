@@ -18,12 +18,12 @@ import java.util.Map;
 final class FenceHandler {
   private final LoopContext context;
   private final AssignedReplicas assigned;
-  private final UnsequencedWrites unsequenced;
+  private final LoopWrites writes;
   private final Map<FenceRequest, List<PeerMessage.FencedAt>> responses = new LinkedHashMap<>();
   private int newestController = -1;
 
-  FenceHandler(LoopContext context, AssignedReplicas assigned, UnsequencedWrites unsequenced) {
-    this.unsequenced = unsequenced;
+  FenceHandler(LoopContext context, AssignedReplicas assigned, LoopWrites writes) {
+    this.writes = writes;
     this.context = context;
     this.assigned = assigned;
   }
@@ -57,8 +57,7 @@ final class FenceHandler {
   private void fence(ReplicaHost host, FenceRequest request, PeerMessage.FenceOf fence) {
     var inbox = new ReplicaInbox(host);
     if (inbox.beginsPlannedElection(fence) && host.partition().leads()) {
-      inbox.runFirstWrites();
-      unsequenced.onHandover(host);
+      writes.onHandover(host);
     }
     inbox.onFence(request, fence);
   }

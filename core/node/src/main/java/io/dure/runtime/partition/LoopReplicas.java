@@ -14,7 +14,6 @@ import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.MetadataView;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.PartitionMetrics;
-import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.append.ProducerAdmission;
 import io.dure.runtime.partition.append.ProducerMemory;
 import io.dure.runtime.partition.read.EpochChecks;
@@ -34,7 +33,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * The replicas of one event loop and their shared services. Dispatches images, peer messages and
@@ -46,7 +44,7 @@ public final class LoopReplicas {
   private final CoordinatorListeners listeners;
   private final EpochChecks epochs;
   private final AssignedReplicas assigned;
-  private final UnsequencedWrites unsequenced;
+  private final LoopWrites writes;
   private final FenceHandler fences;
   private final ReplicaTicker ticker;
   private final Compactor compactor;
@@ -67,7 +65,6 @@ public final class LoopReplicas {
    *
    * @param loops the number of loops among which the node's partitions are divided
    * @param owned tests whether this loop owns a partition
-   * @param partitions the partitions of all loops, once they exist
    */
   public LoopReplicas(
       LoopContext context,
@@ -76,8 +73,7 @@ public final class LoopReplicas {
       MetadataView metadata,
       CoordinatorListeners listeners,
       ReplicaSettings replicaSettings,
-      BrokerRequests brokerRequests,
-      Supplier<Partitions> partitions) {
+      BrokerRequests brokerRequests) {
     this.context = context;
     this.listeners = listeners;
     this.services =
@@ -101,9 +97,8 @@ public final class LoopReplicas {
     this.producerAdmission = new ProducerAdmission(producerMemory, () -> hosts().size());
     this.assigned = new AssignedReplicas(services, owned, new Callbacks(), ticker, producerMemory);
     this.loads = new LoadReporter(services, assigned::open, context.settings().loadRoundMs());
-    this.unsequenced =
-        new UnsequencedWrites(services, brokerRequests, assigned, producerAdmission, partitions);
-    this.fences = new FenceHandler(context, assigned, unsequenced);
+    this.writes = new LoopWrites(services, brokerRequests, assigned, producerAdmission);
+    this.fences = new FenceHandler(context, assigned, writes);
   }
 
   public void start() {
@@ -138,8 +133,8 @@ public final class LoopReplicas {
     return services;
   }
 
-  UnsequencedWrites unsequenced() {
-    return unsequenced;
+  LoopWrites writes() {
+    return writes;
   }
 
   Compactor compactor() {
@@ -211,10 +206,21 @@ public final class LoopReplicas {
     }
     fences.sendResponses();
     assigned.onImage(newer, incarnation.get());
-    unsequenced.onImage();
+    writes.advanceAll();
   }
 
-  public void onReplication(NodeId from, PeerMessage.Replication message) {
+  /** Handles the messages that one frame has for the replicas of this loop. */
+  public void onMessages(NodeId from, List<PeerMessage> messages) {
+    for (PeerMessage message : messages) {
+      if (message instanceof PeerMessage.Replication replication) {
+        onReplication(from, replication);
+      } else if (message instanceof PeerMessage.LogStart start) {
+        onLogStart(from, start);
+      }
+    }
+  }
+
+  private void onReplication(NodeId from, PeerMessage.Replication message) {
     ReplicaHost host = assigned.open().get(message.partition());
     if (host != null) {
       new ReplicaInbox(host).onMessage(from, message.message());
@@ -230,7 +236,7 @@ public final class LoopReplicas {
     fences.onFence(from, controllerEpoch, partitions);
   }
 
-  public void onLogStart(NodeId from, PeerMessage.LogStart message) {
+  private void onLogStart(NodeId from, PeerMessage.LogStart message) {
     ReplicaHost host = assigned.open().get(message.partition());
     if (host != null) {
       host.start().onLogStartReceived(from, message);
@@ -262,7 +268,7 @@ public final class LoopReplicas {
     scrubber.onTick(nowMs);
     assigned.onTick(nowMs);
     failed().onTick(assigned.image(), nowMs);
-    unsequenced.onTick(nowMs);
+    writes.onTick(nowMs);
     loads.onTick(nowMs);
     producerMemory.onTick(nowMs);
     countUnsynced();

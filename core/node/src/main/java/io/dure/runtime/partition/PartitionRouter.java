@@ -5,7 +5,6 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.format.TxnMarker;
-import io.dure.log.producer.VerificationGuard;
 import io.dure.metadata.TopicOwner;
 import io.dure.metadata.TopicOwner.Action;
 import io.dure.model.Traffic;
@@ -22,6 +21,7 @@ import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.PartitionMetrics;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
+import io.dure.runtime.partition.api.Partitions.Batch;
 import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
 import io.dure.runtime.partition.api.Partitions.Failure;
 import io.dure.runtime.partition.api.Partitions.Isolation;
@@ -38,9 +38,7 @@ import io.dure.runtime.partition.api.Partitions.TxnWriter;
 import io.dure.runtime.partition.api.Partitions.Watch;
 import io.dure.runtime.partition.api.ReadShares;
 import io.dure.runtime.partition.api.RemoteLogs;
-import io.dure.runtime.partition.append.PartitionAppends;
 import io.dure.runtime.partition.append.TransactionalAppends;
-import io.dure.runtime.partition.forward.UnsequencedWrite;
 import io.dure.runtime.partition.read.HostedBackupLog;
 import io.dure.runtime.partition.read.HostedLeaderLog;
 import io.dure.runtime.partition.read.OffsetLookup;
@@ -49,11 +47,9 @@ import io.dure.runtime.partition.read.TieredLog;
 import io.dure.runtime.partition.repair.DamageRepairs;
 import io.dure.runtime.partition.replica.CommitWatchers;
 import io.dure.runtime.partition.replica.ReplicaHost;
-import io.dure.runtime.partition.replica.ReplicaInbox;
 import io.dure.runtime.team.LoopUsage;
 import io.dure.runtime.team.TeamStorage;
 import io.dure.wire.WireError;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -64,6 +60,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Implements {@link Partitions} over the event loops of one node by routing each call to the loop
@@ -165,49 +162,65 @@ public final class PartitionRouter implements Partitions {
     }
   }
 
-  private static TransactionalAppends transactions(LoopReplicas loop, ReplicaHost host) {
-    return new TransactionalAppends(host, loop.producerAdmission());
+  private AppendOutcome.Rejected noReplica(PartitionId partition) {
+    return AppendOutcome.Rejected.noReplica(metadata.image(), partition);
   }
 
   /** Returns the leader according to the image. */
   private Optional<Leadership> leaderOf(PartitionId partition) {
-    return metadata
-        .image()
-        .forClients()
-        .partition(partition)
-        .flatMap(p -> p.leader().map(leader -> new Leadership(leader, p.epoch())));
+    return noReplica(partition).where();
   }
 
   /** Returns the error for a partition that has no open replica on this node. */
   private WireError absent(PartitionId partition) {
-    return metadata.image().forClients().partition(partition).isPresent()
-        ? WireError.NOT_LEADER_OR_FOLLOWER
-        : WireError.UNKNOWN_TOPIC_OR_PARTITION;
+    return noReplica(partition).error();
   }
 
   @Override
-  public void append(
-      PartitionId partition,
-      ByteBuffer batches,
-      int leaderEpoch,
-      VerificationGuard guard,
-      long deadlineMs,
+  public void append(List<Batch> batches, Executor caller) {
+    var byLoop = new ByLoop<Batch>(replicasByLoop);
+    for (Batch batch : batches) {
+      byLoop.add(batch.partition(), batch);
+    }
+    byLoop.forEach((owner, share) -> append(owner, share, caller));
+  }
+
+  private void append(LoopReplicas owner, List<Batch> share, Executor caller) {
+    if (!owner.loop().equals(caller)) {
+      Executor replies = Replies.all(owner.loop(), caller, share.size());
+      share.replaceAll(it -> it.withDone(outcome -> Loop.reply(replies, it.done(), outcome)));
+    }
+    int sizeBytes = 0;
+    for (Batch batch : share) {
+      sizeBytes += batch.bytes().remaining();
+    }
+    produced().post(owner.loop(), sizeBytes, () -> owner.writes().append(share));
+  }
+
+  @Override
+  public <T> void forEachOnItsLoop(
+      List<T> parts,
+      Function<T, PartitionId> partitionOf,
       Executor caller,
-      Consumer<AppendOutcome> done) {
-    BiConsumer<LoopReplicas, ReplicaHost> submit =
-        (loop, host) ->
-            new ReplicaInbox(host)
-                .submitWrite(
-                    batches.remaining(),
-                    () ->
-                        new PartitionAppends(host, loop.producerAdmission())
-                            .append(batches, leaderEpoch, guard, deadlineMs, caller, done));
-    Runnable absent = () -> Loop.reply(caller, done, rejectedAbsent(partition));
-    produced()
-        .post(
-            loopOf(partition),
-            batches.remaining(),
-            () -> onServedReplica(partition, submit, absent));
+      BiConsumer<T, Executor> call) {
+    var byLoop = new ByLoop<T>(replicasByLoop);
+    parts.forEach(part -> byLoop.add(partitionOf.apply(part), part));
+    byLoop.forEach((owner, share) -> {
+      Executor replies = Replies.perTurn(owner.loop(), caller);
+      owner.loop().run(() -> share.forEach(part -> call.accept(part, replies)));
+    });
+  }
+
+  /** Runs a write that is not a producer's batch on the owning loop, when it is its turn. */
+  private void submitWrite(
+      PartitionId partition, Consumer<TransactionalAppends> found, Runnable absent) {
+    LoopReplicas loop = ownerOf(partition);
+    Consumer<Optional<ReplicaHost>> write =
+        replica ->
+            replica
+                .map(host -> new TransactionalAppends(host, loop.producerAdmission()))
+                .ifPresentOrElse(found, absent);
+    loop.loop().run(() -> loop.writes().submit(partition, write));
   }
 
   private WriteBacklog produced() {
@@ -219,18 +232,6 @@ public final class PartitionRouter implements Partitions {
     return produced().tryAdmit(sizeBytes);
   }
 
-  @Override
-  public void appendUnsequenced(
-      PartitionId partition,
-      UnsequencedBatch batch,
-      Executor caller,
-      Consumer<AppendOutcome> done) {
-    LoopReplicas owner = ownerOf(partition);
-    var write = new UnsequencedWrite(partition, batch, caller, done);
-    produced()
-        .post(owner.loop(), batch.bytes().remaining(), () -> owner.unsequenced().submit(write));
-  }
-
   /** Runs {@code then}, on any loop, when the batches that this node forwards have outcomes. */
   public void afterForwarded(Runnable then) {
     var left = new AtomicInteger(replicasByLoop.size());
@@ -240,7 +241,7 @@ public final class PartitionRouter implements Partitions {
             then.run();
           }
         };
-    replicasByLoop.forEach(it -> it.loop().run(() -> it.unsequenced().afterForwarded(countDown)));
+    replicasByLoop.forEach(it -> it.loop().run(() -> it.writes().afterWaiting(countDown)));
   }
 
   /**
@@ -248,37 +249,23 @@ public final class PartitionRouter implements Partitions {
    * wait in this broker's sockets have been submitted.
    */
   public void setUnreadWrites(Executor afterUnread) {
-    replicasByLoop.forEach(
-        it -> it.loop().execute(() -> it.unsequenced().setUnreadWrites(afterUnread)));
-  }
-
-  private AppendOutcome.Rejected rejectedAbsent(PartitionId partition) {
-    return new AppendOutcome.Rejected(
-        absent(partition),
-        "this broker does not host a replica of the partition",
-        leaderOf(partition));
+    replicasByLoop.forEach(it -> it.loop().execute(() -> it.writes().setUnreadWrites(afterUnread)));
   }
 
   @Override
   public void prepareTransactional(
       PartitionId partition, TxnWriter writer, Executor caller, Consumer<Preparation> done) {
-    onServedReplica(
-        partition,
-        (loop, host) ->
-            new ReplicaInbox(host)
-                .submitWrite(
-                    0,
-                    () ->
-                        Loop.reply(
-                            caller, done, transactions(loop, host).prepare(-1, writer, true))),
-        () ->
-            Loop.reply(
-                caller,
-                done,
-                new Preparation.Rejected(
-                    absent(partition),
-                    "this broker does not host a replica of the partition",
-                    leaderOf(partition))));
+    Runnable absent =
+        () -> {
+          AppendOutcome.Rejected why = noReplica(partition);
+          Loop.reply(
+              caller, done, new Preparation.Rejected(why.error(), why.reason(), why.where()));
+        };
+    if (metadata.image().deletedTopic(partition.topic()).isPresent()) {
+      absent.run();
+      return;
+    }
+    submitWrite(partition, it -> Loop.reply(caller, done, it.prepare(-1, writer, true)), absent);
   }
 
   @Override
@@ -289,16 +276,10 @@ public final class PartitionRouter implements Partitions {
       long deadlineMs,
       Executor caller,
       Consumer<AppendOutcome> done) {
-    onReplica(
+    submitWrite(
         partition,
-        (loop, host) ->
-            new ReplicaInbox(host)
-                .submitWrite(
-                    0,
-                    () ->
-                        transactions(loop, host)
-                            .appendMarker(marker, leaderEpoch, deadlineMs, caller, done)),
-        () -> Loop.reply(caller, done, rejectedAbsent(partition)));
+        it -> it.appendMarker(marker, leaderEpoch, deadlineMs, caller, done),
+        () -> Loop.reply(caller, done, noReplica(partition)));
   }
 
   @Override

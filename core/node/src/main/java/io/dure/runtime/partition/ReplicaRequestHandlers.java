@@ -28,15 +28,15 @@ public record ReplicaRequestHandlers(
     handlers.register(
         PeerRequest.ForwardBatches.class,
         (request, respond) ->
-            whenOpen(
+            onOwner.accept(
                 request.partition(),
-                it -> it.unsequenced().onForwarded(request, r -> respond.accept(Optional.of(r)))));
+                it -> it.writes().onForwarded(request, r -> respond.accept(Optional.of(r)))));
     handlers.register(
         PeerRequest.AwaitForwarded.class,
         (request, respond) ->
             onOwner.accept(
                 request.partition(),
-                it -> it.unsequenced().onAwait(request, r -> respond.accept(Optional.of(r)))));
+                it -> it.writes().onAwait(request, r -> respond.accept(Optional.of(r)))));
     register(
         PeerRequest.Repair.class,
         PeerRequest.Repair::partition,

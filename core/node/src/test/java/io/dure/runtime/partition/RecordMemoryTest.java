@@ -142,11 +142,11 @@ class RecordMemoryTest {
     waiting.add(
         new PendingAppends.PendingAppend(2, 10, 0, 900, committed, Runnable::run, outcomes::add));
 
-    waiting.expire(100, rejected);
+    waiting.rejectIf(it -> it.deadlineMs() <= 100, rejected);
     assertThat(outcomes).containsExactly(rejected);
     waiting.committed(2);
     assertThat(outcomes).containsExactly(rejected, committed);
-    waiting.rejectAll(_ -> rejected);
+    waiting.rejectIf(_ -> true, rejected);
     assertThat(outcomes).containsExactly(rejected, committed, rejected);
     assertThat(budget.usedBytes()).isZero();
   }

@@ -12,7 +12,7 @@ import java.util.UUID;
 import org.awaitility.Awaitility;
 
 /** A control group that a test creates for its own processes, and removes afterward. */
-record ControlGroup(Path path) implements AutoCloseable {
+public record ControlGroup(Path path) implements AutoCloseable {
   static final String ROOT = "/sys/fs/cgroup";
 
   /** Returns the group of this process in a hierarchy. That of cgroup v2 has an empty name. */
@@ -66,7 +66,7 @@ record ControlGroup(Path path) implements AutoCloseable {
   }
 
   /** Returns a command prefix that runs a command in the group. */
-  List<String> wrapper() {
+  public List<String> wrapper() {
     return List.of(
         "sh", "-c", "echo $$ > \"$0\" && exec \"$@\"", path.resolve("cgroup.procs").toString());
   }

@@ -12,10 +12,10 @@ import java.util.Optional;
  * skipped without the {@code blkio} controller of cgroup v1 or the {@code io} controller of cgroup
  * v2. No existing group is changed.
  */
-final class DiskThrottle {
+public final class DiskThrottle {
   private DiskThrottle() {}
 
-  static ControlGroup of(LoopVolume volume, long bytesPerSecond) throws IOException {
+  public static ControlGroup of(LoopVolume volume, long bytesPerSecond) throws IOException {
     long device = (Long) Files.getAttribute(volume.path(), "unix:dev");
     long major = (device >> 8) & 0xfff;
     long minor = (device & 0xff) | ((device >> 12) & 0xfff00);

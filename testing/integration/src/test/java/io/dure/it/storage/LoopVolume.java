@@ -25,7 +25,7 @@ import org.awaitility.Awaitility;
  * data that is only in the page cache. The test is skipped if the current user cannot mount file
  * systems.
  */
-record LoopVolume(Path image, Path path) implements AutoCloseable {
+public record LoopVolume(Path image, Path path) implements AutoCloseable {
   private static final long BYTES = 32L << 30;
 
   /**
@@ -36,7 +36,7 @@ record LoopVolume(Path image, Path path) implements AutoCloseable {
 
   private static final int NO_LOG_FLUSH = 2;
 
-  static LoopVolume mount(Path directory) throws Exception {
+  public static LoopVolume mount(Path directory) throws Exception {
     var volume = new LoopVolume(directory.resolve("image"), directory.resolve("volume"));
     Files.createDirectories(volume.path);
     try (var sparse = new RandomAccessFile(volume.image.toFile(), "rw")) {

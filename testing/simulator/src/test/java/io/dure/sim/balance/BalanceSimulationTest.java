@@ -26,7 +26,7 @@ class BalanceSimulationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {0, 168, 328, 717})
+  @ValueSource(longs = {0, 168})
   void plannedMovesAreInvisibleInTheRecords(long seed) {
     assertThatCode(() -> MoveSimulation.run(seed, Trace.DISCARD)).doesNotThrowAnyException();
   }

@@ -1,9 +1,11 @@
 package io.dure.sim.balance;
 
 import io.dure.base.NodeId;
+import io.dure.base.TopicId;
 import io.dure.config.BalanceKeys;
 import io.dure.controller.api.Command;
 import io.dure.metadata.PartitionImage;
+import io.dure.metadata.QuotaEntity;
 import io.dure.metadata.TopicImage;
 import io.dure.runtime.Node;
 import io.dure.sim.EventCounts;
@@ -21,7 +23,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Leaders move for every planned reason, and nothing fails. The records of {@link PlainProducer
- * producers without idempotence} must be stored once each and in order, and no write may fail.
+ * producers without idempotence} must be stored once each and in order, and no write may fail. That
+ * also holds while a quota leaves their requests unread, and while the disks are saturated.
  */
 public final class MoveSimulation {
   private static final String TOPIC = "t";
@@ -31,18 +34,32 @@ public final class MoveSimulation {
   private static final long SETTLE_MS = 60_000;
   private static final long HAND_OVER_MS = 5_000;
 
+  /** Another topic's records occupy the disks for seconds. */
+  private static final String BULK_TOPIC = "bulk";
+
+  private static final int BULK_PARTITIONS = 12;
+  private static final int BULK_BYTES = 256 << 10;
+  private static final long DISK_BYTES_PER_SECOND = 900_000;
+
+  /** About half of what a producer sends to a broker. */
+  private static final double QUOTA_BYTES_PER_SECOND = 1_000;
+
   private enum Event {
     JOINS,
     DRAINS,
     REASSIGNMENTS,
     QUORUM_CHANGES,
     RESTARTS,
+    QUOTAS,
+    SATURATED_DISKS,
     SLOW_DISKS,
     DISTANT_RACKS,
-    RUNS_WITH_STALE_WRITES
+    RUNS_WITH_STALE_WRITES,
+    RUNS_WITH_UNREAD_REQUESTS
   }
 
   private final FastCluster cluster;
+  private final CompleteBrokers brokers;
   private final SimRng rng;
   private final Trace trace;
   private final EventCounts<Event> counts = new EventCounts<>(Event.class);
@@ -69,7 +86,7 @@ public final class MoveSimulation {
               .withLink("a", "c", 40, 100 << 20)
               .withLink("b", "c", 40, 100 << 20));
     }
-    var brokers = new CompleteBrokers(cluster.nodes.scheduler(), rng.split());
+    brokers = new CompleteBrokers(cluster.nodes.scheduler(), rng.split());
     brokers.attachTo(cluster.nodes);
     while (nodes.size() < 3) {
       addBroker();
@@ -106,13 +123,16 @@ public final class MoveSimulation {
         () -> producers.stream().allMatch(PlainProducer::hasAllResponses));
     cluster.nodes.runForMs(5_000); // a write without acknowledgement has no response
     awaitSettled();
-    for (PartitionImage partition : cluster.partitions()) {
+    for (PartitionImage partition : partitionsOf(TOPIC)) {
       List<String> log =
           cluster.client.values(cluster.client.awaitLeader(partition.id()), partition.id());
       producers.forEach(it -> it.check(partition.id(), log));
     }
     if (producers.stream().anyMatch(it -> it.staleWrites() > 0)) {
       counts.count(Event.RUNS_WITH_STALE_WRITES);
+    }
+    if (producers.stream().anyMatch(it -> it.unreadRequests() > 0)) {
+      counts.count(Event.RUNS_WITH_UNREAD_REQUESTS);
     }
     return cluster.stats(counts);
   }
@@ -131,9 +151,53 @@ public final class MoveSimulation {
       setMinInSync(1);
     } else if (move == Event.RESTARTS && replicas > 1) {
       restart(rng.pick(nodes));
+    } else if (move == Event.QUOTAS) {
+      setQuota(Optional.of(QUOTA_BYTES_PER_SECOND));
+      cluster.nodes.runForMs(rng.between(0, 3_000));
+      reassignSome();
+      cluster.nodes.runForMs(rng.between(1_000, 5_000));
+      setQuota(Optional.empty());
+    } else if (move == Event.SATURATED_DISKS) {
+      moveWithSaturatedDisks();
     } else {
-      cluster.partitions().stream().filter(_ -> rng.below(2) == 0).forEach(this::reassign);
+      reassignSome();
     }
+  }
+
+  private List<PartitionImage> partitionsOf(String name) {
+    TopicId topic = cluster.client.controller().image().topic(name).orElseThrow().id();
+    return cluster.partitions().stream().filter(it -> it.id().topic().equals(topic)).toList();
+  }
+
+  private void reassignSome() {
+    partitionsOf(TOPIC).stream().filter(_ -> rng.below(2) == 0).forEach(this::reassign);
+  }
+
+  private void setQuota(Optional<Double> bytesPerSecond) {
+    var everyClient = QuotaEntity.of(Map.of(QuotaEntity.Kind.CLIENT_ID, Optional.empty()));
+    var change = new Command.QuotaChange(everyClient, Map.of("producer_byte_rate", bytesPerSecond));
+    cluster.execute(new Command.AlterQuotas(List.of(change), false));
+  }
+
+  /** The backlog can outlast the drain of a leader, whose appends are then still pending. */
+  private void moveWithSaturatedDisks() {
+    if (cluster.client.controller().image().topic(BULK_TOPIC).isEmpty()) {
+      cluster.client.createTopic(BULK_TOPIC, BULK_PARTITIONS, replicas, Map.of());
+    }
+    awaitSettled();
+    cluster.nodes.alive().forEach(it -> it.limitDisk(DISK_BYTES_PER_SECOND));
+    for (int i = 1 + rng.below(2); i > 0; i--) {
+      partitionsOf(BULK_TOPIC).forEach(it -> cluster.write(it, BULK_BYTES));
+    }
+    cluster.nodes.runForMs(rng.between(0, 500));
+    if (rng.below(2) == 0) {
+      cluster.set(BalanceKeys.DRAINED, rng.pick(nodes).value());
+    } else {
+      reassignSome();
+    }
+    cluster.nodes.runForMs(10_000);
+    cluster.nodes.alive().forEach(SimNode::unlimitDisk);
+    cluster.set(BalanceKeys.DRAINED, "");
   }
 
   private void addBroker() {
@@ -180,7 +244,8 @@ public final class MoveSimulation {
       cluster.nodes.runForMs(2 * PlainProducer.MAX_REFRESH_MS);
     }
     isDone.set(false);
-    node.afterForwarded(() -> node.close(() -> isDone.set(true)));
+    brokers.afterUnread(
+        cluster.nodes.sim(id), () -> node.afterForwarded(() -> node.close(() -> isDone.set(true))));
     cluster.nodes.runUntil("the stop", SETTLE_MS, isDone::get);
     cluster.nodes.kill(id);
     cluster.nodes.runForMs(rng.between(0, 2_000));

@@ -60,7 +60,7 @@ final class PlainProducer {
     this.acks = (short) acks;
     this.topic = topic;
     this.brokers = brokers;
-    this.connections = brokers.as(name);
+    this.connections = brokers.as(name).withSockets();
     this.scheduler = scheduler;
     this.rng = rng;
     this.trace = trace;
@@ -82,6 +82,10 @@ final class PlainProducer {
   /** Returns the number of batches that were sent to a broker that knew another leader. */
   long staleWrites() {
     return staleWrites;
+  }
+
+  long unreadRequests() {
+    return connections.unreadRequests();
   }
 
   /** Writes to every partition just before and after the refresh, which attacks their order. */

@@ -45,6 +45,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -161,9 +162,25 @@ public final class CompleteBrokers {
             environment,
             (services, handlers) -> features(sim, services, handlers));
     sim.loop().execute(assembly::start);
+    sim.node().setUnreadWrites(task -> afterUnread(sim, task));
     var broker = new Broker(sim, view, assembly);
     brokers.put(sim.id(), broker);
     return broker;
+  }
+
+  /** Runs {@code task} when the process has started the requests that wait in its sockets. */
+  public void afterUnread(SimNode process, Runnable task) {
+    List<SimSocket> sockets =
+        clients.values().stream().flatMap(it -> it.findSocket(process).stream()).toList();
+    var left = new AtomicInteger(sockets.size() + 1);
+    Runnable countDown =
+        () -> {
+          if (left.decrementAndGet() == 0) {
+            task.run();
+          }
+        };
+    sockets.forEach(it -> it.afterUnread(countDown));
+    countDown.run();
   }
 
   /** Makes the nodes of a scripted cluster brokers. */

@@ -74,11 +74,35 @@ public final class Connections {
   final Map<String, Integer> unansweredInits = new HashMap<>();
 
   private final Map<SimNode, Connection> open = new LinkedHashMap<>();
+  private final Map<SimNode, SimSocket> sockets = new HashMap<>();
+  private boolean hasSockets;
+  private long unreadRequests;
 
   Connections(CompleteBrokers brokers, SimRng rng, String user) {
     this.brokers = brokers;
     this.rng = rng;
     this.user = user;
+  }
+
+  /** Lets the requests of this client, which only produces, wait in a {@link SimSocket}. */
+  public Connections withSockets() {
+    hasSockets = true;
+    return this;
+  }
+
+  /** Returns the number of requests that have waited behind others in a socket. */
+  public long unreadRequests() {
+    return unreadRequests;
+  }
+
+  private SimSocket socketAt(Broker broker) {
+    return sockets.computeIfAbsent(
+        broker.sim(),
+        it -> new SimSocket(it.loopOf(user.hashCode()), broker.handlers().dispatcher()));
+  }
+
+  Optional<SimSocket> findSocket(SimNode process) {
+    return Optional.ofNullable(sockets.get(process));
   }
 
   /** Closes all connections, as a client does when it exits. The next request opens a new one. */
@@ -117,7 +141,12 @@ public final class Connections {
                       exchange.connection,
                       exchange.connection.loop,
                       sizeBytes);
-              broker.handlers().dispatcher().dispatch(call, exchange);
+              Runnable start = () -> broker.handlers().dispatcher().dispatch(call, exchange);
+              if (!hasSockets) {
+                start.run();
+              } else if (socketAt(broker).receive(sizeBytes, start)) {
+                unreadRequests++;
+              }
             })
         .map(it -> (R) it);
   }
@@ -269,6 +298,7 @@ public final class Connections {
     @Override
     public long pause(long ms) {
       throttleMs = Math.max(throttleMs, ms);
+      findSocket(process).ifPresent(it -> it.pause(ms));
       return ms;
     }
 

@@ -9,19 +9,23 @@ import io.dure.log.producer.ProducerState;
 import io.dure.log.producer.VerificationGuard;
 import io.dure.log.segment.AbortedTxn;
 import io.dure.log.segment.LogSlice;
+import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.model.Traffic;
 import io.dure.rpc.CorruptRange;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.loop.ReadLane;
 import io.dure.wire.WireError;
+import io.dure.writes.WriteQueue;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The interface through which request handlers access the partitions with a replica on this node.
@@ -31,23 +35,51 @@ import java.util.function.Consumer;
  */
 public interface Partitions {
   /**
-   * Appends a producer's batches. Completes when they are committed or rejected. The caller must
-   * not use the buffer afterwards.
+   * A producer's records for one partition.
    *
+   * @param bytes the caller must not use the buffer afterwards
    * @param leaderEpoch the leader epoch known to the client, or -1
    * @param guard the guard from {@link #prepareTransactional}, for the first batch of a transaction
    *     on the partition
+   * @param origin present for a client's batch without a producer ID, whose retry a leader could
+   *     not recognize. A planned change of leader neither rejects such a batch nor changes its
+   *     place among those of its producer, because a former leader forwards it
    * @param deadlineMs the monotonic time (see {@link io.dure.base.Clock#nowMs}) at which the append
    *     times out
+   * @param done receives the outcome when the records are committed or rejected
    */
-  void append(
+  record Batch(
+      PartitionId partition,
+      ByteBuffer bytes,
+      int leaderEpoch,
+      VerificationGuard guard,
+      Optional<WriteQueue.Origin> origin,
+      long deadlineMs,
+      Consumer<AppendOutcome> done) {
+    public Batch withDone(Consumer<AppendOutcome> other) {
+      return new Batch(partition, bytes, leaderEpoch, guard, origin, deadlineMs, other);
+    }
+  }
+
+  /**
+   * Appends the batches of one request. An outcome may wait for those of the other batches on its
+   * event loop.
+   */
+  void append(List<Batch> batches, Executor caller);
+
+  /** Appends one {@link Batch} that is never forwarded. */
+  default void append(
       PartitionId partition,
       ByteBuffer batches,
       int leaderEpoch,
       VerificationGuard guard,
       long deadlineMs,
       Executor caller,
-      Consumer<AppendOutcome> done);
+      Consumer<AppendOutcome> done) {
+    var batch =
+        new Batch(partition, batches, leaderEpoch, guard, Optional.empty(), deadlineMs, done);
+    append(List.of(batch), caller);
+  }
 
   /** Appends batches that do not begin a transaction. */
   default void append(
@@ -59,23 +91,6 @@ public interface Partitions {
       Consumer<AppendOutcome> done) {
     append(partition, batches, leaderEpoch, VerificationGuard.NONE, deadlineMs, caller, done);
   }
-
-  /**
-   * A client's batch without a producer ID, whose retry a leader could not recognize.
-   *
-   * @param connection identifies the client's connection
-   * @param isAcknowledged false if the client receives no response, and therefore no error
-   * @param deadlineMs the monotonic time at which the append times out
-   */
-  record UnsequencedBatch(
-      ByteBuffer bytes, long connection, boolean isAcknowledged, long deadlineMs) {}
-
-  /**
-   * Like {@link #append}, but a planned change of leader neither rejects the batch nor changes its
-   * place among those of its producer. A former leader forwards it.
-   */
-  void appendUnsequenced(
-      PartitionId partition, UnsequencedBatch batch, Executor caller, Consumer<AppendOutcome> done);
 
   /**
    * Determines whether a transaction is already open on the partition or must first be verified by
@@ -222,6 +237,17 @@ public interface Partitions {
       public Rejected(WireError error, String reason, Optional<Leadership> where) {
         this(error, reason, where, -1);
       }
+
+      /** Returns the outcome for a partition that has no open replica on this node. */
+      public static Rejected noReplica(ClusterImage image, PartitionId partition) {
+        Optional<PartitionImage> known = image.forClients().partition(partition);
+        return new Rejected(
+            known.isPresent()
+                ? WireError.NOT_LEADER_OR_FOLLOWER
+                : WireError.UNKNOWN_TOPIC_OR_PARTITION,
+            "this broker does not host a replica of the partition",
+            known.flatMap(Leadership::of));
+      }
     }
   }
 
@@ -250,6 +276,21 @@ public interface Partitions {
 
   /** Returns the interface through which mirrors and restores write. */
   CopiedLogs copiedLogs();
+
+  /**
+   * Makes a call such as {@link #read} for each part of a request, with one task for each event
+   * loop. The results that a loop has in one turn also return in one task.
+   *
+   * @param call runs on the loop of the part's partition. It receives the executor to use in place
+   *     of {@code caller}
+   */
+  default <T> void forEachOnItsLoop(
+      List<T> parts,
+      Function<T, PartitionId> partitionOf,
+      Executor caller,
+      BiConsumer<T, Executor> call) {
+    parts.forEach(part -> call.accept(part, caller));
+  }
 
   /** Reads complete committed batches starting at {@code offset}. */
   void read(

@@ -14,6 +14,7 @@ import io.dure.metadata.TopicOwner.Action;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
+import io.dure.runtime.partition.api.Partitions.Batch;
 import io.dure.runtime.partition.api.Partitions.KeyValue;
 import io.dure.runtime.partition.replica.PartitionState;
 import io.dure.runtime.partition.replica.PendingAppends.PendingAppend;
@@ -59,19 +60,15 @@ public final class PartitionAppends {
     this.groupCommitLog = host.groupCommitLog();
   }
 
-  /**
-   * Appends a producer's batches; see {@code Partitions#append} for the parameters. Must be called
-   * through {@code ReplicaInbox#submitWrite}.
-   */
-  public void append(
-      ByteBuffer batches,
-      int leaderEpoch,
-      VerificationGuard guard,
-      long deadlineMs,
-      Executor caller,
-      Consumer<AppendOutcome> done) {
-    int sizeBytes = batches.remaining();
-    Optional<AppendOutcome.Rejected> rejection = rejection(sizeBytes, leaderEpoch);
+  /** Appends a producer's batch whose turn has come. Its outcome arrives on this event loop. */
+  public void append(Batch batch) {
+    ByteBuffer batches = batch.bytes();
+    VerificationGuard guard = batch.guard();
+    long deadlineMs = batch.deadlineMs();
+    Executor caller = services.loop();
+    Consumer<AppendOutcome> done = batch.done();
+    Optional<AppendOutcome.Rejected> rejection =
+        rejection(batches.remaining(), batch.leaderEpoch());
     if (rejection.isEmpty()) {
       rejection = copyRejection(BatchFormat.producerId(batches, batches.position()));
     }

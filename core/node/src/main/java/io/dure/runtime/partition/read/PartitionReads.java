@@ -85,8 +85,7 @@ public final class PartitionReads {
 
   private static ReadOutcome readNow(ReplicaHost host, ReadRequest request) {
     boolean mayServeAsFollower =
-        FollowerFetchPolicy.mayServe(host, request)
-            || host.clients().leaderChange().isInProgressForDeposedLeader();
+        FollowerFetchPolicy.mayServe(host, request) || host.clients().isDeposedLeader();
     Optional<WireError> rejection = rejection(host, mayServeAsFollower, request.leaderEpoch());
     if (rejection.isPresent()) {
       return rejected(host, rejection.get());

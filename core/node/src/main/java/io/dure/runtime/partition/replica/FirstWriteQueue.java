@@ -55,19 +55,23 @@ final class FirstWriteQueue<R> {
     this.left = batchSize;
   }
 
+  /** Returns whether a write may run without {@link #submit}. */
+  boolean letsPass(R replica, Creates creates) {
+    return creates == Creates.NOTHING && (waiting.isEmpty() || !waiting.containsKey(replica));
+  }
+
   /**
    * Runs {@code write} now or in a later turn, after the earlier writes of the same replica.
    *
    * @param sizeBytes the memory that the write retains while queued
    */
   void submit(R replica, Creates creates, int sizeBytes, Runnable write) {
-    boolean isBehind = !waiting.isEmpty() && waiting.containsKey(replica);
-    if (!isBehind && creates == Creates.NOTHING) {
+    if (letsPass(replica, creates)) {
       write.run();
       return;
     }
     schedule();
-    if (!isBehind && left > 0) {
+    if (!waiting.containsKey(replica) && left > 0) {
       left--;
       write.run();
       return;
@@ -106,7 +110,7 @@ final class FirstWriteQueue<R> {
    * Runs the waiting writes of a replica now. It stays in the queue meanwhile, because a response
    * callback may submit a write.
    */
-  void runWrites(R replica) {
+  private void runWrites(R replica) {
     ArrayDeque<QueuedWrite> writes = waiting.getOrDefault(replica, new ArrayDeque<>(0));
     for (QueuedWrite next = writes.poll(); next != null; next = writes.poll()) {
       budget.release(next.sizeBytes());

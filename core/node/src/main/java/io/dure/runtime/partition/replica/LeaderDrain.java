@@ -3,8 +3,8 @@ package io.dure.runtime.partition.replica;
 /**
  * A leader's wait, in a planned election, until its log is committed. The leader accepts the fence
  * only afterward. It would otherwise have to fail appends that its successor already has, and a
- * producer without idempotence would repeat them. New writes wait in the {@link LeaderChangeQueue}
- * meanwhile, and the controller fences the other replicas after the leader.
+ * producer without idempotence would repeat them. New writes wait in their queue meanwhile, and the
+ * controller fences the other replicas after the leader.
  *
  * @param epoch the epoch of the fence
  * @param endOffset the log end offset (exclusive) when the fence arrived

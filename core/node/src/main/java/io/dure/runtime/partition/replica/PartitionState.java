@@ -179,6 +179,13 @@ public final class PartitionState implements PendingClientRequests.PartitionView
   }
 
   @Override
+  public boolean hasUnreachableLeader() {
+    return leadershipElsewhere()
+        .filter(it -> !context.peerLiveness().reachable(it.leader()))
+        .isPresent();
+  }
+
+  @Override
   public AppendOutcome.Rejected rejected(WireError error, String reason) {
     return new AppendOutcome.Rejected(error, reason, leadershipElsewhere());
   }

@@ -1,17 +1,15 @@
 package io.dure.runtime.partition.replica;
 
 import io.dure.base.Clock;
-import io.dure.base.Identity;
 import io.dure.base.Latencies;
 import io.dure.memory.MemoryBudget;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The appends of one partition that are in the leader's log but not yet committed, ordered by end
@@ -90,37 +88,15 @@ public final class PendingAppends {
     }
   }
 
-  /** Completes the appends that have timed out with {@code outcome}. */
-  public void expire(long nowMs, AppendOutcome outcome) {
-    expire(appended, nowMs, outcome);
-    expire(duplicates, nowMs, outcome);
-  }
-
-  private void expire(ArrayDeque<PendingAppend> queue, long nowMs, AppendOutcome outcome) {
-    var expired = new ArrayList<PendingAppend>(0);
-    queue.removeIf(waiting -> waiting.deadlineMs() <= nowMs && expired.add(waiting));
-    fail(expired, Identity.same(queue, appended), _ -> outcome);
-  }
-
   /**
-   * Fails appends that were removed from their queue. They must be removed first, because a
+   * Completes the matching appends with {@code outcome}. They are all removed first, because a
    * callback may immediately append again.
    */
-  private void fail(
-      List<PendingAppend> all, boolean counted, Function<PendingAppend, AppendOutcome> outcome) {
-    if (counted) {
-      all.forEach(waiting -> budget.release(waiting.sizeBytes()));
-    }
-    all.forEach(waiting -> waiting.complete(outcome.apply(waiting)));
-  }
-
-  /** Completes all appends, each with its {@code outcome}. */
-  public void rejectAll(Function<PendingAppend, AppendOutcome> outcome) {
-    List<PendingAppend> counted = List.copyOf(appended);
-    List<PendingAppend> others = List.copyOf(duplicates);
-    appended.clear();
-    duplicates.clear();
-    fail(counted, true, outcome);
-    fail(others, false, outcome);
+  public void rejectIf(Predicate<PendingAppend> matches, AppendOutcome outcome) {
+    var rejected = new ArrayList<PendingAppend>(0);
+    appended.removeIf(it -> matches.test(it) && rejected.add(it));
+    rejected.forEach(it -> budget.release(it.sizeBytes()));
+    duplicates.removeIf(it -> matches.test(it) && rejected.add(it));
+    rejected.forEach(it -> it.complete(outcome));
   }
 }

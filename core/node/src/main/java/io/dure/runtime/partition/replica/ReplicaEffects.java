@@ -107,6 +107,7 @@ final class ReplicaEffects {
       case ReplicaEffect.Truncate e -> {
         groupCommitLog.truncateTo(e.end());
         groupCommitLog.log().producers().committedTo(partition.highWatermark());
+        clients.truncated(e.end());
       }
       case ReplicaEffect.Reset e -> reset(e);
       case ReplicaEffect.Append e -> {
@@ -150,17 +151,14 @@ final class ReplicaEffects {
   private void reset(ReplicaEffect.Reset reset) {
     long end = groupCommitLog.log().endOffset();
     groupCommitLog.resetTo(reset.start(), reset.producers());
-    if (parts.replica().leads()) {
-      // The appends of an earlier epoch wait for a reelection, but their records are gone.
-      clients.rejectAppends();
-      if (!parts.start().isReadOnly()) {
-        LOG.warn(
-            "the log in {}, which ended at offset {}, lacks records that are in tiered storage;"
-                + " it resumes after them, at offset {}",
-            groupCommitLog.directory(),
-            end,
-            reset.start());
-      }
+    clients.rejectAppends(); // their records are gone
+    if (parts.replica().leads() && !parts.start().isReadOnly()) {
+      LOG.warn(
+          "the log in {}, which ended at offset {}, lacks records that are in tiered storage;"
+              + " it resumes after them, at offset {}",
+          groupCommitLog.directory(),
+          end,
+          reset.start());
     }
   }
 

@@ -330,6 +330,22 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     return work.isPresent() && work.get().isStepping();
   }
 
+  /** See {@link PendingClientRequests#isElecting}. */
+  public boolean isElecting() {
+    return work.isPresent() && work.get().clients().isElecting();
+  }
+
+  /** Returns true if this leader's next append has to create files or record a new epoch. */
+  public boolean awaitsFirstWrite() {
+    return partition.leads()
+        && (files.needsCreation() || log().history().lastEpoch() < partition.ledEpoch());
+  }
+
+  /** Returns true if this replica leads, and an append need not wait for anything. */
+  public boolean isReadyToAppend() {
+    return partition.leads() && !isStepping() && !isElecting() && !awaitsFirstWrite();
+  }
+
   void on(ReplicaEvent event) {
     if (closed) {
       // Completion of disk I/O that was in progress when the replica closed. Its files may have
@@ -459,7 +475,7 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
   }
 
   private void endLeadership() {
-    clients().endLeaderChange();
+    clients().endElection();
     if (partition.leads()) {
       work().effects().onResigned(partition.ledEpoch());
     }

@@ -24,9 +24,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Passes the writes of clients, the messages of other nodes and changes of the metadata to a
- * replica. It decides when they reach the replica, and whether a message must be dropped. Has no
- * state of its own. Accessed only from the partition's event loop.
+ * Passes the messages of other nodes and changes of the metadata to a replica. It decides when they
+ * reach the replica, and whether a message must be dropped. Has no state of its own. Accessed only
+ * from the partition's event loop.
  */
 public final class ReplicaInbox {
   /** Smaller appends may be the markers of a failover, and hardly fill a disk. */
@@ -43,18 +43,9 @@ public final class ReplicaInbox {
     this.files = host.files();
   }
 
-  /**
-   * Runs a client's write when it is its turn: after an election in progress, and after the first
-   * writes of other replicas if this one has to create files or record a new epoch.
-   *
-   * @param sizeBytes the memory that the write retains while queued
-   */
-  public void submitWrite(int sizeBytes, Runnable write) {
-    boolean beginsEpoch = host.log().history().lastEpoch() < host.partition().ledEpoch();
-    Creates creates = files.needsCreation() || beginsEpoch ? Creates.LEADER_FILES : Creates.NOTHING;
-    host.services()
-        .firstWrites()
-        .submit(files, creates, sizeBytes, () -> host.clients().leaderChange().submit(write));
+  /** Runs {@code write} when it is this leader's turn; see {@link ReplicaHost#awaitsFirstWrite}. */
+  public void submitFirstWrite(Runnable write) {
+    host.services().firstWrites().submit(files, Creates.LEADER_FILES, 0, write);
   }
 
   /**
@@ -66,7 +57,12 @@ public final class ReplicaInbox {
         message instanceof ReplicaMessage.Append append ? append.records().sizeBytes() : 0;
     Creates creates =
         recordBytes > 0 && files.needsCreation() ? Creates.FOLLOWER_FILES : Creates.NOTHING;
-    host.services().firstWrites().submit(files, creates, recordBytes, () -> receive(from, message));
+    FirstWriteQueue<LogDirectory> firstWrites = host.services().firstWrites();
+    if (firstWrites.letsPass(files, creates)) {
+      receive(from, message);
+    } else {
+      firstWrites.submit(files, creates, recordBytes, () -> receive(from, message));
+    }
   }
 
   private void receive(NodeId from, ReplicaMessage message) {
@@ -245,11 +241,6 @@ public final class ReplicaInbox {
         && fence.epoch() > host.replica().epoch()
         && !host.partition().isInternal()
         && !host.isClosed();
-  }
-
-  /** Runs the writes that only wait for the replica's files, so that they precede an election. */
-  public void runFirstWrites() {
-    host.services().firstWrites().runWrites(files);
   }
 
   public void onFence(FenceRequest request, PeerMessage.FenceOf fence) {

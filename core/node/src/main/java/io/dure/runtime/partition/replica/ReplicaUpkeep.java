@@ -14,9 +14,7 @@ public record ReplicaUpkeep(ReplicaHost host) {
   /** Returns true if the replica must be ticked at the full rate. */
   public boolean isBusy(long nowMs) {
     return host.activity().hadRecentEvent(nowMs)
-        || (host.hasWork()
-            && (!host.clients().appends().isEmpty()
-                || host.clients().leaderChange().isInProgress()))
+        || (host.hasWork() && (!host.clients().appends().isEmpty() || host.isElecting()))
         || host.start().isWaiting()
         || !host.replica().idle();
   }
@@ -54,7 +52,7 @@ public record ReplicaUpkeep(ReplicaHost host) {
     if (host.isClosed()) {
       return;
     }
-    host.clients().endLongLeaderChange(nowMs, host.partition().isCutOff());
+    host.clients().endLongElection(nowMs, host.partition().isCutOff());
     boolean busy = isBusy(nowMs);
     host.step(new ReplicaEvent.Tick(nowMs));
     if (!busy && host.groupCommitLog().isIdle()) {

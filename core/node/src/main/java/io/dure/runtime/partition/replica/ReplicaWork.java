@@ -31,8 +31,7 @@ final class ReplicaWork {
             parts.partition(),
             services.waitingBytes(),
             services.metrics().commits(),
-            services.context().clock(),
-            this::isStepping);
+            services.context().clock());
     this.effects = new ReplicaEffects(parts, clients, markers, events::addFirst, host);
     this.stuckLeader =
         new StuckLeader(parts.replica(), parts.partition(), parts.groupCommitLog().log(), services);
@@ -72,9 +71,7 @@ final class ReplicaWork {
       if (next instanceof ReplicaEvent.Fenced(int epoch)
           && epoch > replica.epoch()
           && !partition.isInternal()) {
-        clients
-            .leaderChange()
-            .begin(clock.nowMs() + LeaderChangeQueue.MAX_WAIT_MS, partition.leads());
+        clients.beginElection(false, clock.nowMs());
       }
       for (ReplicaEffect effect : replica.step(next)) {
         effects.run(effect);
@@ -83,12 +80,11 @@ final class ReplicaWork {
       if (drain.isPresent()) {
         fenceIfDrained(drain.get());
       } else if (replica.leader().isPresent()) {
-        clients.endLeaderChange();
+        clients.endElection();
       }
     }
     stepping = false;
     effects.tickIfPaced();
-    clients.leaderChange().runQueued();
   }
 
   /**
@@ -97,9 +93,8 @@ final class ReplicaWork {
    */
   void beginPlannedElection(int epoch) {
     long nowMs = parts.services().context().clock().nowMs();
-    boolean leads = parts.partition().leads();
-    clients.leaderChange().begin(nowMs + LeaderChangeQueue.MAX_PLANNED_WAIT_MS, leads);
-    if (leads && drain.isEmpty()) {
+    clients.beginElection(true, nowMs);
+    if (parts.partition().leads() && drain.isEmpty()) {
       drain = Optional.of(new LeaderDrain(epoch, parts.replica().history().end(), nowMs));
     }
   }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Tests pending appends whose records are in the log of a deposed leader. */
 class PendingClientRequestsTest {
   private boolean leads = true;
+  private boolean isLeaderUnreachable;
   private final List<AppendOutcome> responses = new ArrayList<>();
   private final PendingClientRequests clients =
       new PendingClientRequests(
@@ -30,14 +31,18 @@ class PendingClientRequestsTest {
             }
 
             @Override
+            public boolean hasUnreachableLeader() {
+              return isLeaderUnreachable;
+            }
+
+            @Override
             public AppendOutcome.Rejected rejected(WireError error, String reason) {
               return new AppendOutcome.Rejected(error, reason, Optional.empty());
             }
           },
           new MemoryBudget(1_000),
           new Latencies(),
-          new StoppedClock(),
-          () -> false);
+          new StoppedClock());
 
   private static final class StoppedClock implements Clock {
     @Override
@@ -61,9 +66,44 @@ class PendingClientRequestsTest {
   }
 
   private void deposed() {
-    clients.leaderChange().begin(LeaderChangeQueue.MAX_WAIT_MS, leads);
+    clients.beginElection(false, 0);
     leads = false;
     clients.resigned();
+  }
+
+  private void handOver() {
+    clients.beginElection(true, 0);
+    leads = false;
+    clients.resigned();
+    clients.endElection();
+  }
+
+  @Test
+  void formerLeaderCommitsTheAppendsThatItKeepsAndFailsThoseThatItTruncates() {
+    waitUntilCommitted(5);
+    waitUntilCommitted(7);
+    handOver();
+    assertThat(responses).isEmpty();
+
+    clients.truncated(5);
+    clients.committed(9, 9);
+
+    assertThat(responses).hasSize(2);
+    assertThat(responses.getFirst()).isInstanceOf(AppendOutcome.Rejected.class);
+    assertThat(responses.getLast()).isEqualTo(new AppendOutcome.Committed(4, -1, 0));
+  }
+
+  @Test
+  void formerLeaderFailsItsAppendsWhenItCannotReachItsSuccessor() {
+    waitUntilCommitted(5);
+    handOver();
+    clients.expire(1);
+    assertThat(responses).isEmpty();
+
+    isLeaderUnreachable = true;
+    clients.expire(2);
+
+    assertThat(responses).singleElement().isInstanceOf(AppendOutcome.Rejected.class);
   }
 
   @Test
@@ -73,7 +113,7 @@ class PendingClientRequestsTest {
     assertThat(responses).isEmpty();
 
     leads = true;
-    clients.endLeaderChange();
+    clients.endElection();
     assertThat(responses).isEmpty();
     clients.committed(5, 5);
 
@@ -89,7 +129,7 @@ class PendingClientRequestsTest {
 
     deposed();
     assertThat(clients.isEmpty()).isFalse();
-    clients.endLeaderChange();
+    clients.endElection();
     assertThat(clients.isEmpty()).isTrue();
   }
 
@@ -97,7 +137,7 @@ class PendingClientRequestsTest {
   void pendingAppendsFailWhenAnotherLeaderIsElected() {
     waitUntilCommitted(5);
     deposed();
-    clients.endLeaderChange();
+    clients.endElection();
 
     assertThat(responses)
         .singleElement()
@@ -133,10 +173,10 @@ class PendingClientRequestsTest {
   void pendingAppendsFailWhenElectionTimesOut() {
     waitUntilCommitted(5);
     deposed();
-    clients.endLongLeaderChange(LeaderChangeQueue.MAX_WAIT_MS - 1, false);
+    clients.endLongElection(PendingClientRequests.MAX_WAIT_MS - 1, false);
     assertThat(responses).isEmpty();
 
-    clients.endLongLeaderChange(LeaderChangeQueue.MAX_WAIT_MS, false);
+    clients.endLongElection(PendingClientRequests.MAX_WAIT_MS, false);
 
     assertThat(responses).hasSize(1);
   }

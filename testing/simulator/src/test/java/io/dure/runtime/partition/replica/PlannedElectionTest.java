@@ -6,9 +6,11 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
+import io.dure.replication.ReplicaMessage;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
+import io.dure.runtime.peer.PeerMessage;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimClient.Pending;
 import io.dure.sim.SimCluster;
@@ -16,14 +18,14 @@ import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests planned epoch changes under client load. No request is rejected without the new leader's
  * ID, because the client would then back off for longer than the whole change takes.
  */
-class LeaderChangeQueueTest {
+class PlannedElectionTest {
   private static final int CHANGES = 6;
 
   private final SimCluster cluster = new SimCluster(31, 3, 1).startAll();
@@ -107,6 +109,77 @@ class LeaderChangeQueueTest {
         .allSatisfy(each -> assertThat(each.get()).isInstanceOf(ReadOutcome.Found.class));
   }
 
+  /** Returns the leader, after making sure that its responses to fences travel over the network. */
+  private NodeId leaderOtherThanController() {
+    topic();
+    if (cluster.node(leader()).equals(client.controller())) {
+      awaitMove(beginMove());
+    }
+    return leader();
+  }
+
+  /** Returns the wanted replicas when the first fence has been sent, and lost. */
+  private List<NodeId> beginMove() {
+    List<PeerMessage> fences = new ArrayList<>();
+    cluster.dropMessages(it -> it instanceof PeerMessage.Fence && fences.add(it));
+    List<NodeId> wanted = new ArrayList<>(replicas());
+    wanted.add(wanted.removeFirst());
+    var reassignment = new Command.Reassignment("t", 0, Optional.of(wanted));
+    client.execute(new Command.AlterReassignments(List.of(reassignment), true));
+    cluster.runUntil("a fence", 30_000, () -> !fences.isEmpty());
+    cluster.dropMessages(_ -> false);
+    return wanted;
+  }
+
+  private void awaitMove(List<NodeId> wanted) {
+    cluster.runUntil("the move", 30_000, () -> isDone(wanted));
+  }
+
+  /** Matches the partition's messages of this type in the current epoch. */
+  private Predicate<PeerMessage> inThisEpoch(Class<? extends ReplicaMessage> type) {
+    int epoch = client.controller().image().partition(partition).orElseThrow().epoch();
+    return it ->
+        it instanceof PeerMessage.Replication(PartitionId id, ReplicaMessage message)
+            && id.equals(partition)
+            && type.isInstance(message)
+            && message.epoch() == epoch;
+  }
+
+  @Test
+  void appendThatOutlastsTheDrainIsAcknowledgedAfterTheMove() {
+    NodeId former = leaderOtherThanController();
+    List<NodeId> wanted = beginMove();
+    // As with slow disks, the followers have the record, and the leader asks for no election.
+    cluster.dropMessages(
+        inThisEpoch(ReplicaMessage.FollowerAck.class).or(PeerMessage.CannotLead.class::isInstance));
+    var response = client.send(former, partition, SimClient.batch("late"), 30_000);
+
+    awaitMove(wanted);
+    client.awaitResponse(response);
+
+    assertThat(response.get()).isEqualTo(new AppendOutcome.Committed(1, -1, 0));
+    assertThat(client.values(leader(), partition)).containsExactly("first", "late");
+  }
+
+  @Test
+  void appendThatTheSuccessorLacksIsNotAcknowledged() {
+    NodeId former = leaderOtherThanController();
+    var process = client.controller().image().broker(former).orElseThrow().incarnation();
+    List<NodeId> wanted = beginMove();
+    cluster.dropMessages(
+        inThisEpoch(ReplicaMessage.Append.class)
+            .or(PeerMessage.CannotLead.class::isInstance)
+            .or(it -> it instanceof PeerMessage.Fenced of && of.incarnation().equals(process)));
+    var response = client.send(former, partition, SimClient.batch("lost"), 30_000);
+
+    awaitMove(wanted);
+    client.produceUntilCommitted(partition, "other");
+    client.awaitResponse(response);
+
+    assertThat(client.values(leader(), partition)).containsExactly("first", "other");
+    assertThat(response.get()).isInstanceOf(AppendOutcome.Rejected.class);
+  }
+
   @Test
   void fetchWithStaleEpochReturnsCurrentLeader() {
     topic();
@@ -150,54 +223,5 @@ class LeaderChangeQueueTest {
       }
     }
     assertThat(rejected).as("some writes arrived during the leader change").isPositive();
-  }
-
-  @Test
-  void writesOfAnElectionRunInOrderAfterIt() {
-    var queue = new LeaderChangeQueue(() -> false);
-    List<String> written = new ArrayList<>();
-
-    queue.begin(1_500, true);
-    queue.submit(() -> written.add("first"));
-    queue.begin(1_800, false);
-    queue.submit(() -> written.add("second"));
-    queue.runQueued();
-    assertThat(written).isEmpty();
-
-    assertThat(queue.hasTimedOut(1_499)).isFalse();
-    assertThat(queue.hasTimedOut(1_500)).isTrue();
-    queue.end();
-    queue.runQueued();
-    queue.submit(() -> written.add("third"));
-    assertThat(written).containsExactly("first", "second", "third");
-  }
-
-  /** A response that is sent during a step can start the next request of its connection. */
-  @Test
-  void writeThatArrivesDuringAStepIsNotOvertaken() {
-    var isStepping = new AtomicBoolean(true);
-    var queue = new LeaderChangeQueue(isStepping::get);
-    List<String> written = new ArrayList<>();
-
-    queue.submit(() -> written.add("first"));
-    isStepping.set(false);
-    queue.submit(() -> written.add("second"));
-    queue.runQueued();
-
-    assertThat(written).containsExactly("first", "second");
-  }
-
-  @Test
-  void longQueueDoesNotExhaustTheStack() {
-    var queue = new LeaderChangeQueue(() -> false);
-    queue.begin(1_000, true);
-    for (int i = 0; i < 100_000; i++) {
-      queue.submit(queue::runQueued);
-    }
-
-    queue.end();
-    queue.runQueued();
-
-    assertThat(queue.isIdle()).isTrue();
   }
 }
