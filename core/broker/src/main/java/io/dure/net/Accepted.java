@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * An accepted socket.
@@ -27,6 +28,12 @@ public record Accepted(
    */
   public Accepted inPlaintext() {
     return new Accepted(socket, sockets, arrivedAt, inbound, security.plaintext(), slot, rates);
+  }
+
+  /** Returns the same socket for another event loop, after its peer has been authenticated. */
+  Accepted movedTo(SocketLoop other) {
+    var loggedIn = new ListenerSecurity(security.tls(), Optional.empty(), security.forBrokers());
+    return new Accepted(socket, other, arrivedAt, inbound, loggedIn, slot, rates);
   }
 
   public InetSocketAddress remote() throws IOException {

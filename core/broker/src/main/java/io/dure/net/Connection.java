@@ -2,6 +2,7 @@ package io.dure.net;
 
 import io.dure.net.listener.IncomingHandshake;
 import io.dure.net.login.Session;
+import io.dure.net.tls.TlsTransport;
 import io.dure.net.tls.TrustWatch;
 import io.dure.wire.PeerHello;
 import io.dure.wire.RequestFrame;
@@ -32,6 +33,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
 
   private static final long DEPARTURE_STEP_MS = 20;
 
+  private final Accepted accepted;
   private final SocketLoop sockets;
   private final InboundConnections inbound;
   private final TransportLayer transport;
@@ -103,6 +105,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
 
   private Connection(Accepted accepted, Function<SelectionKey, TransportLayer> transport)
       throws IOException {
+    this.accepted = accepted;
     this.sockets = accepted.sockets();
     this.inbound = accepted.inbound();
     this.remote = accepted.remote();
@@ -334,6 +337,40 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
   }
 
   private void onHello(int correlationId, PeerHello hello) {
+    SocketLoop owner = inbound.peers().loopFor(hello).orElse(sockets);
+    if (owner.equals(sockets) || !unsent.isEmpty()) {
+      respondToHello(correlationId, hello);
+      return;
+    }
+    // The peer sends nothing until it has the response, so no bytes are left behind.
+    remoteEnd.watchBrokerCertificate();
+    leaveLoop();
+    transport.selectionKey().cancel();
+    owner.loop().execute(() -> continueOn(owner, correlationId, hello));
+  }
+
+  /** Runs on the loop that takes over the socket. This object is no longer used elsewhere. */
+  private void continueOn(SocketLoop owner, int correlationId, PeerHello hello) {
+    try {
+      var moved = new Connection(accepted.movedTo(owner), key -> transportOn(owner, key));
+      moved.remoteEnd.inherit(remoteEnd);
+      owner.call(moved, () -> moved.respondToHello(correlationId, hello));
+    } catch (IOException e) {
+      log.debug("the connection from {} was closed while it moved to its loop", remote, e);
+      accepted.slot().release();
+      closeTransport();
+    }
+  }
+
+  private TransportLayer transportOn(SocketLoop owner, SelectionKey key) {
+    if (transport instanceof TlsTransport secure) {
+      secure.moveTo(key, owner.tlsBuffers(), owner.loop());
+      return secure;
+    }
+    return new PlaintextTransportLayer(key);
+  }
+
+  private void respondToHello(int correlationId, PeerHello hello) {
     if (hello.forReplication() && !inbound.slots().hasRoomForReplication()) {
       close(""); // the control connection carries the records instead
       return;
@@ -521,15 +558,22 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
     if (closed) {
       return;
     }
-    closed = true;
     if (!reason.isEmpty()) {
       log.info("closing the connection from {}: {}", remote, reason);
     }
+    admission.close(peer.isEmpty() && !remoteEnd.isJoining());
+    leaveLoop();
+    closeTransport();
+    peer.ifPresent(from -> inbound.peers().onClosed(from.hello().node(), this));
+  }
+
+  /** Releases everything except the socket and its slot. */
+  private void leaveLoop() {
+    closed = true;
     sockets.unregister(this);
     if (peer.isEmpty()) {
       sockets.traffic().connected(-1);
     }
-    admission.close(peer.isEmpty() && !remoteEnd.isJoining());
     frames.close();
     decodedClaim.close();
     writeTurn.close();
@@ -538,13 +582,15 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
     responses.update();
     login.ifPresent(ConnectionLogin::close);
     remoteEnd.close();
+    requests.close();
+  }
+
+  private void closeTransport() {
     try {
       transport.close();
     } catch (IOException e) {
       log.debug("failed to close the connection from {}", remote, e);
     }
-    requests.close();
-    peer.ifPresent(from -> inbound.peers().onClosed(from.hello().node(), this));
   }
 
   /** The operations that authentication may perform on this connection. */

@@ -27,6 +27,11 @@ public final class InboundConnections {
     /** Responds to a hello. After a Welcome, the connection carries only that peer's messages. */
     PeerHello.Response onHello(PeerHello hello, Connection connection);
 
+    /** Returns the event loop that must read a peer's connection, if that matters. */
+    default Optional<SocketLoop> loopFor(PeerHello hello) {
+      return Optional.empty();
+    }
+
     /** Rejects a peer that uses a different protocol version. */
     PeerHello.Response.Rejection onOtherVersion(short version);
 

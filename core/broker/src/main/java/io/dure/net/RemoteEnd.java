@@ -97,6 +97,11 @@ final class RemoteEnd {
     }
   }
 
+  /** Keeps watching the certificate of a connection that has moved here from another loop. */
+  void inherit(RemoteEnd former) {
+    trust = former.trust;
+  }
+
   void sendHelloResponse(int correlationId, PeerHello.Response response) {
     unsent.add(new ResponseFrame.Bytes(PeerHello.responseFrame(correlationId, response)));
     if (response instanceof PeerHello.Response.Rejection(String reason, var _)) {

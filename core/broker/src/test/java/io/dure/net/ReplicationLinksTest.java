@@ -10,6 +10,9 @@ import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.net.tls.CertificateAuthority;
+import io.dure.net.tls.Tls;
+import io.dure.net.tls.TlsSettings;
 import io.dure.runtime.peer.PeerCodec;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.wire.PeerHello;
@@ -19,6 +22,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +33,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The connections that each event loop opens for its replicas. */
 @Tag("slow")
@@ -63,6 +70,32 @@ class ReplicationLinksTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void connectionIsReadByTheLoopWithTheIndexOfItsSender(boolean isSecure, @TempDir Path directory)
+      throws Exception {
+    var authority = CertificateAuthority.create(directory, "ca");
+    authority.issue("broker", 30);
+    Optional<Tls> tls =
+        Optional.of(Tls.of(new TlsSettings(authority.settings("broker"), false), true))
+            .filter(_ -> isSecure);
+    try (var one = new ToyServer(1, 0, 4, SETTINGS, Optional.empty(), tls);
+        var two = new ToyServer(2, 0, 4, SETTINGS, Optional.empty(), tls)) {
+      connect(one, two.endpoint());
+
+      // The listener assigns the connections in turn, and would choose other loops.
+      for (int loop : List.of(3, 1, 2)) {
+        Thread reader = CompletableFuture.supplyAsync(Thread::currentThread, two.loop(loop)).get();
+        soon()
+            .until(() -> {
+              replicate(one, loop);
+              return two.readers.contains(reader);
+            });
+      }
+      soon().until(() -> two.messages.size() == sent);
+    }
+  }
+
   @Test
   void reservedConnectionsAreLeftToControlConnections() throws Exception {
     try (var one = new ToyServer(1, 0, 2, SETTINGS);
@@ -76,7 +109,7 @@ class ReplicationLinksTest {
 
   @Test
   void connectionsAreExemptFromTheLimitPerAddressAndLeaveAllSlotsToClients() throws Exception {
-    try (var one = new ToyServer(1, 0, 2, SETTINGS);
+    try (var one = new ToyServer(1, 0, 3, SETTINGS);
         var two = new ToyServer(2, 0, 3, SETTINGS)) {
       two.listener.setMaxConnections(16);
       two.listener.setMaxPerAddress(0, Map.of(InetAddress.getByName("127.0.0.2"), 100));
@@ -84,8 +117,8 @@ class ReplicationLinksTest {
 
       soon()
           .until(() -> {
-            replicate(one, 0);
             replicate(one, 1);
+            replicate(one, 2);
             return two.readers.size() == 3;
           });
 
@@ -157,9 +190,10 @@ class ReplicationLinksTest {
         var control = new Socket("127.0.0.1", one.port());
         var replication = new Socket("127.0.0.1", one.port());
         var successor = new Socket("127.0.0.1", one.port())) {
-      assertThat(greet(early, FAKE.toReplicate())).isInstanceOf(PeerHello.Response.Rejection.class);
+      assertThat(greet(early, FAKE.toReplicate(0)))
+          .isInstanceOf(PeerHello.Response.Rejection.class);
       greet(control, FAKE);
-      assertThat(greet(replication, FAKE.toReplicate()))
+      assertThat(greet(replication, FAKE.toReplicate(0)))
           .isInstanceOf(PeerHello.Response.Welcome.class);
       replication.getOutputStream().write(new byte[Integer.BYTES]);
       assertThat(replication.getInputStream().read()).as("the confirmation").isZero();

@@ -34,6 +34,7 @@ import java.util.function.Consumer;
  * @param versions the peer protocol versions that the node supports
  * @param forReplication whether the request opens a replication connection rather than the control
  *     connection
+ * @param loop the index of the event loop that sends on a replication connection
  */
 public record PeerHello(
     NodeId node,
@@ -50,7 +51,8 @@ public record PeerHello(
     Optional<String> configuredClusterId,
     Map<NodeId, String> members,
     Versions versions,
-    boolean forReplication) {
+    boolean forReplication,
+    Optional<Integer> loop) {
   public static final short API_KEY = 10_000;
 
   /**
@@ -116,7 +118,8 @@ public record PeerHello(
         Optional.empty(),
         Map.of(),
         Versions.CURRENT,
-        false);
+        false,
+        Optional.empty());
   }
 
   public PeerHello {
@@ -233,9 +236,12 @@ public record PeerHello(
     return copy(to -> to.clusterId = clusterId);
   }
 
-  /** Returns a copy that opens a replication connection. */
-  public PeerHello toReplicate() {
-    return copy(to -> to.forReplication = true);
+  /** Returns a copy that opens the replication connection of an event loop. */
+  public PeerHello toReplicate(int loopIndex) {
+    return copy(to -> {
+      to.forReplication = true;
+      to.loop = Optional.of(loopIndex);
+    });
   }
 
   /** The fields that a copy may change. */
@@ -250,6 +256,7 @@ public record PeerHello(
     Optional<String> clusterId = configuredClusterId();
     Map<NodeId, String> members = members();
     boolean forReplication = forReplication();
+    Optional<Integer> loop = loop();
   }
 
   private PeerHello copy(Consumer<Changes> change) {
@@ -270,7 +277,8 @@ public record PeerHello(
         to.clusterId,
         to.members,
         versions,
-        to.forReplication);
+        to.forReplication,
+        to.loop);
   }
 
   /** Encodes the request as a complete frame, including the length prefix. */

@@ -29,7 +29,8 @@ final class PeerHelloCodec {
       Versions versions,
       @Tag(0) Optional<String> configuredClusterId,
       @Tag(1) boolean forReplication,
-      @Tag(2) Map<NodeId, String> members) {}
+      @Tag(2) Map<NodeId, String> members,
+      @Tag(3) Optional<Integer> loop) {}
 
   /** A node whose hello has no extension supports only the version in the header. */
   private static final Extension NO_EXTENSION =
@@ -37,7 +38,8 @@ final class PeerHelloCodec {
           new Versions(PeerHello.HANDSHAKE_VERSION, PeerHello.HANDSHAKE_VERSION),
           Optional.empty(),
           false,
-          Map.of());
+          Map.of(),
+          Optional.empty());
 
   private PeerHelloCodec() {}
 
@@ -58,7 +60,8 @@ final class PeerHelloCodec {
                 hello.versions(),
                 hello.configuredClusterId(),
                 hello.forReplication(),
-                hello.members()),
+                hello.members(),
+                hello.loop()),
             out);
   }
 
@@ -99,7 +102,8 @@ final class PeerHelloCodec {
         extension.configuredClusterId(),
         extension.members(),
         extension.versions(),
-        extension.forReplication());
+        extension.forReplication(),
+        extension.loop());
   }
 
   private static void optionalUuid(FieldWriter out, Optional<UUID> id) {

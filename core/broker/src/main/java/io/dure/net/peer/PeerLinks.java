@@ -40,6 +40,7 @@ public final class PeerLinks implements Outbox {
 
   private static final String NO_CONTROL_CONNECTION = "the broker has no control connection";
 
+  private final List<SocketLoop> loops;
   private final SocketLoop sockets;
   private final Clock clock;
   private final PeerEvents events;
@@ -62,6 +63,7 @@ public final class PeerLinks implements Outbox {
       BrokerSecurity security,
       PeerHello self,
       PeerEvents events) {
+    this.loops = List.copyOf(loops);
     this.sockets = loops.getFirst();
     this.clock = clock;
     this.events = events;
@@ -230,6 +232,15 @@ public final class PeerLinks implements Outbox {
         sockets.loop().run(() -> connectBack(hello.node()));
       }
       return new PeerHello.Response.Welcome(currentHello().missing(events.missingProcess(hello)));
+    }
+
+    /** With equal numbers of loops, the loops with the same index own the same partitions. */
+    @Override
+    public Optional<SocketLoop> loopFor(PeerHello hello) {
+      return hello
+          .loop()
+          .filter(_ -> hello.forReplication())
+          .map(index -> loops.get(Math.floorMod(index, loops.size())));
     }
 
     @Override

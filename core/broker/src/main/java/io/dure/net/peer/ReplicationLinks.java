@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,7 +68,8 @@ final class ReplicationLinks {
       Supplier<PeerHello> self,
       Runnable onLoss,
       Runnable onSilence) {
-    this.byLoop = loops.stream().map(LoopLink::new).toList();
+    this.byLoop =
+        IntStream.range(0, loops.size()).mapToObj(it -> new LoopLink(it, loops.get(it))).toList();
     this.inbound = inbound;
     this.address = control.address();
     this.resolved = control.resolved();
@@ -117,6 +119,7 @@ final class ReplicationLinks {
 
   /** The link of one event loop, to which it is confined. */
   private final class LoopLink implements PeerConnection.Owner {
+    private final int index;
     private final SocketLoop sockets;
     private Optional<PeerConnection> link = Optional.empty();
     private boolean isOpen;
@@ -125,7 +128,8 @@ final class ReplicationLinks {
     private long nextAttemptMs = Long.MIN_VALUE;
     private long retryMs = FIRST_RETRY_MS;
 
-    LoopLink(SocketLoop sockets) {
+    LoopLink(int index, SocketLoop sockets) {
+      this.index = index;
       this.sockets = sockets;
     }
 
@@ -140,7 +144,7 @@ final class ReplicationLinks {
 
     @Override
     public PeerHello self() {
-      return self.get().toReplicate();
+      return self.get().toReplicate(index);
     }
 
     @Override

@@ -37,13 +37,13 @@ public final class TlsTransport implements TransportLayer {
    */
   private static final long MAX_FILE_BYTES_PER_CALL = 1L << 20;
 
-  private final SelectionKey key;
+  private SelectionKey key;
   private final SocketChannel socket;
   private final SSLEngine engine;
   private final boolean checked;
-  private final TlsBuffers buffers;
+  private TlsBuffers buffers;
   private final Executor workers;
-  private final Executor loop;
+  private Executor loop;
   private final Runnable whenComputed;
 
   /** An incomplete record that has been received but not yet decrypted. */
@@ -90,6 +90,13 @@ public final class TlsTransport implements TransportLayer {
     this.whenComputed = whenComputed;
     this.undecrypted = copy(first);
     engine.beginHandshake();
+  }
+
+  /** Continues on another event loop. Called there, after the former loop has stopped using it. */
+  public void moveTo(SelectionKey newKey, TlsBuffers newBuffers, Executor newLoop) {
+    key = newKey;
+    buffers = newBuffers;
+    loop = newLoop;
   }
 
   // ---- handshake
