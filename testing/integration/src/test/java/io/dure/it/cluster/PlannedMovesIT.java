@@ -10,6 +10,7 @@ import io.dure.it.fixture.SecureFork;
 import io.dure.it.storage.DiskThrottle;
 import io.dure.it.storage.LoopVolume;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -203,7 +204,7 @@ class PlannedMovesIT {
   void moveRepeatsNoRecordWhileManyConnectionsSaturateTheDisks() throws Exception {
     try (var volume = LoopVolume.mount(directory.resolve("device"));
         var throttle = DiskThrottle.of(volume, 30_000_000);
-        ClusterFork cluster = ClusterFork.start(3, volume.path());
+        ClusterFork cluster = startOn(volume);
         Admin admin = cluster.admin()) {
       for (int node = 1; node <= 3; node++) {
         cluster.broker(node).stop();
@@ -220,7 +221,7 @@ class PlannedMovesIT {
           var connection = new RawConnection(cluster.port(1));
           var _ = crowd.submit(() -> flood(connection, answered));
         }
-        await().atMost(Duration.ofSeconds(120)).until(() -> answered.get() > 2 * CROWD);
+        await().atMost(Duration.ofMinutes(2)).until(() -> answered.get() > 2 * CROWD);
 
         rotateLeaders(admin, "acks1");
         writer.awaitMore();
@@ -231,6 +232,14 @@ class PlannedMovesIT {
         crowd.shutdownNow();
       }
     }
+  }
+
+  private ClusterFork startOn(LoopVolume volume) throws IOException {
+    for (String node : List.of("node1", "node2", "node3")) {
+      Files.createSymbolicLink(
+          directory.resolve(node), Files.createDirectory(volume.path().resolve(node)));
+    }
+    return ClusterFork.start(3, directory);
   }
 
   private static int flood(RawConnection connection, AtomicInteger answered) throws IOException {
