@@ -36,6 +36,7 @@ record WideBacklog(Cluster cluster, int partitions) {
         }
       }
     }
+    Caches.awaitExpiry(cluster);
   }
 
   Figures measure() throws Exception {
