@@ -254,3 +254,43 @@ groups:
           summary: "records in tiered storage cannot be verified, expired or read"
           what_to_do: "./dure topic describe shows the cause. The disks may fill, and consumers may wait."
           procedure: "docs/data/tiered-storage.md#when-the-object-store-fails"
+      - alert: DureTeamStorageNearlyFull
+        expr: max by (team) (dure_team_stored_bytes / dure_team_storage_limit_bytes) >= 0.8 < 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "team {{ $labels.team }} uses more than four fifths of its storage limit"
+          what_to_do: "Shorten the retention of its topics, or raise the limit. ./dure team show lists its largest topics."
+          procedure: "docs/secure/teams.md#storage"
+      - alert: DureTeamStorageFull
+        expr: max by (team) (dure_team_stored_bytes / dure_team_storage_limit_bytes) >= 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "team {{ $labels.team }} has reached its storage limit, so its writes are rejected"
+          what_to_do: "Shorten the retention of its topics, truncate or delete one, or raise the limit. Writes resume automatically."
+          procedure: "docs/secure/teams.md#storage"
+      - alert: DureTeamPartitionsNearLimit
+        expr: max by (team) (dure_team_partitions / dure_team_partition_limit) >= 0.9
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "team {{ $labels.team }} uses nine tenths of its partitions or more"
+          what_to_do: "At the limit, it cannot create topics or add partitions. Delete unused topics, or raise the limit."
+          procedure: "docs/secure/teams.md#limits"
+      - alert: DureLoginsFailing
+        expr: sum by (user) (increase(dure_user_failed_logins_total[5m])) > 5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "logins of user {{ $labels.user }} keep failing"
+          what_to_do: "./dure client list shows the addresses. Give these clients the current password, or block them if they are not yours."
+          procedure: "docs/operate/troubleshooting.md#a-login-or-a-permission-fails"
+      - alert: DureCertificateExpiring
+        expr: dure_certificate_expires_seconds < 14 * 86400
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "the certificate of {{ $labels.instance }} expires within two weeks"
+          what_to_do: "Replace it, because clients and brokers reject an expired certificate. A generated one should have been renewed; check the log of the broker."
+          procedure: "docs/secure/tls.md#replacing-certificates"

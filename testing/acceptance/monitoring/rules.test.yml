@@ -602,3 +602,37 @@ tests:
           - {labels: '{alertname="DureReplicasWaitForSpace"}', value: 1}
           - {labels: '{alertname="DureLossCannotBeRepaired", loss="rack"}', value: 1}
           - {labels: '{alertname="DureDiskFilling", broker="1"}', value: 1}
+  - name: one team is near its limits, one is full, and one has room
+    interval: 1m
+    input_series:
+      - {series: 'dure_team_stored_bytes{instance="a", team="near"}', values: '85x60'}
+      - {series: 'dure_team_stored_bytes{instance="a", team="full"}', values: '101x60'}
+      - {series: 'dure_team_stored_bytes{instance="a", team="roomy"}', values: '79x60'}
+      - {series: 'dure_team_stored_bytes{instance="a", team="unlimited"}', values: '900x60'}
+      - {series: 'dure_team_storage_limit_bytes{instance="a", team="near"}', values: '100x60'}
+      - {series: 'dure_team_storage_limit_bytes{instance="a", team="full"}', values: '100x60'}
+      - {series: 'dure_team_storage_limit_bytes{instance="a", team="roomy"}', values: '100x60'}
+      - {series: 'dure_team_partitions{instance="a", team="near"}', values: '9x60'}
+      - {series: 'dure_team_partitions{instance="a", team="roomy"}', values: '8x60'}
+      - {series: 'dure_team_partition_limit{instance="a", team="near"}', values: '10x60'}
+      - {series: 'dure_team_partition_limit{instance="a", team="roomy"}', values: '10x60'}
+    promql_expr_test:
+      - expr: count by (alertname, team) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="DureTeamStorageNearlyFull", team="near"}', value: 1}
+          - {labels: '{alertname="DureTeamPartitionsNearLimit", team="near"}', value: 1}
+          - {labels: '{alertname="DureTeamStorageFull", team="full"}', value: 1}
+  - name: one user keeps failing to log in, one has mistyped, and a certificate expires
+    interval: 1m
+    input_series:
+      - {series: 'dure_user_failed_logins_total{instance="a", user="stale"}', values: '0+6x90'}
+      - {series: 'dure_user_failed_logins_total{instance="a", user="ann"}', values: '0x60 8x30'}
+      - {series: 'dure_certificate_expires_seconds{instance="a"}', values: '600000-60x90'}
+      - {series: 'dure_certificate_expires_seconds{instance="b"}', values: '9000000-60x90'}
+    promql_expr_test:
+      - expr: count by (alertname, user, instance) (ALERTS{alertstate="firing"})
+        eval_time: 64m
+        exp_samples:
+          - {labels: '{alertname="DureLoginsFailing", user="stale"}', value: 1}
+          - {labels: '{alertname="DureCertificateExpiring", instance="a"}', value: 1}
