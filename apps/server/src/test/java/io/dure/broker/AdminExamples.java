@@ -69,6 +69,7 @@ import io.dure.rpc.PeerRequest;
 import io.dure.rpc.QueuedRecord;
 import io.dure.rpc.ShareRequest;
 import io.dure.rpc.TeamAdminRequest.ChangeTeam;
+import io.dure.rpc.TeamAdminRequest.DescribeOwnedTeam;
 import io.dure.rpc.TeamAdminRequest.DescribeTeams;
 import io.dure.rpc.TeamAdminRequest.ShareTopics;
 import io.dure.security.Acl;
@@ -211,6 +212,7 @@ final class AdminExamples {
                 describe,
                 onCluster(DESCRIBE_CONFIGS))
             .hiding("producer_byte_rate"),
+        of(withTeam("User:ann", new DescribeOwnedTeam(List.of()))),
         of(withTeam("User:bob", new ChangeTeam(new TeamChange.Delete("the-team"))), alter),
         of(withTeam("User:ann", share(READ)), topic(READ)),
         of(withTeam("User:ann", share(WRITE)), topic(WRITE)),

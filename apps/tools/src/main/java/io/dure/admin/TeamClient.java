@@ -2,7 +2,9 @@ package io.dure.admin;
 
 import io.dure.metadata.team.TeamChange;
 import io.dure.rpc.AdminRequest;
+import io.dure.rpc.OwnedTeam;
 import io.dure.rpc.TeamAdminRequest.ChangeTeam;
+import io.dure.rpc.TeamAdminRequest.DescribeOwnedTeam;
 import io.dure.rpc.TeamAdminRequest.DescribeTeams;
 import io.dure.rpc.TeamAdminRequest.ShareTopics;
 import io.dure.rpc.TeamReport;
@@ -35,6 +37,21 @@ public record TeamClient(Sender sender) {
   public Optional<TeamReport> describe(String team)
       throws ExecutionException, InterruptedException {
     return sender.call(new DescribeTeams(Optional.of(team))).teams().stream().findFirst();
+  }
+
+  /**
+   * Returns the team that the client owns; empty also for an administrator, and for brokers that
+   * lack the request.
+   *
+   * @param candidates principals that it intends to add
+   */
+  public Optional<OwnedTeam> owned(List<String> candidates)
+      throws ExecutionException, InterruptedException {
+    try {
+      return sender.call(new DescribeOwnedTeam(candidates)).team();
+    } catch (UnsupportedVersionException _) {
+      return Optional.empty();
+    }
   }
 
   public boolean change(TeamChange change) throws ExecutionException, InterruptedException {

@@ -152,7 +152,8 @@ public record ApiHandlers(
     BrokerSettings settings = broker.settings();
     Rng rng = broker.rng();
     var audit = new AuditTrail(broker.audit(), broker.blocking());
-    var table = new Operations(cluster, audit, broker.joinTokens().isPresent());
+    var table =
+        new Operations(cluster, audit, broker.authorizer(), broker.joinTokens().isPresent());
     var accessLog = new AccessLog(cluster::wallMs);
     var authorization = new Authorization(broker.authorizer(), cluster, accessLog);
     var quotas = new ClientQuotas(cluster, broker.quotaWindow(), broker.clock(), broker.home());

@@ -34,6 +34,18 @@ public record AclFilter(
           Optional.empty(),
           Optional.empty());
 
+  /** Returns a filter that matches the ACLs for exactly this principal. */
+  public static AclFilter ofPrincipal(String principal) {
+    return new AclFilter(
+        Optional.empty(),
+        Optional.empty(),
+        NameMatch.ANY_TYPE,
+        Optional.of(principal),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
+  }
+
   /** Returns a filter that matches only this ACL. */
   public static AclFilter of(Acl acl) {
     return new AclFilter(

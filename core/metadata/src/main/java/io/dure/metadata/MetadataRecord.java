@@ -65,11 +65,14 @@ public sealed interface MetadataRecord {
           StorageNameSet _,
           OfMirror _,
           OfBackup _,
-          OfTeam _,
+          TeamChanged _,
+          TeamRemoved _,
+          TeamMemberRemoved _,
           RetentionPaused _,
           PreviousPasswordChanged _ ->
           FeatureLevel.BASE;
       case CredentialsLinked _ -> FeatureLevel.RELEASE_0_6;
+      case TeamMemberChanged r -> r.member().role().level();
       case TopicConfigured r -> FeatureLevel.ofSetting(r.key(), r.value());
       case ConfigChanged r -> FeatureLevel.ofSetting(r.key(), r.value());
     };

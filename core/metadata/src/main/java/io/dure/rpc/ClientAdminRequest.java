@@ -75,7 +75,7 @@ public sealed interface ClientAdminRequest<R> extends AdminRequest<R> {
     /**
      * @param truncated whether the last rows in the order are omitted or incomplete
      * @param missingBrokers the nodes that did not respond or do not support the request
-     * @param restricted whether the sender may see only some users
+     * @param restricted whether the sender may see only some of the selected users
      * @param completeSinceMs the wall clock time of the latest broker start, or of the latest use
      *     that was evicted for a selected user. Earlier uses may be missing
      */

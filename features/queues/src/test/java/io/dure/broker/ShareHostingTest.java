@@ -142,7 +142,7 @@ class ShareHostingTest {
   private ApiMessage exchange(ApiMessage request) {
     ApiKeys api = ApiKeys.forId(request.apiKey());
     var reply = new FakeReply<ApiMessage>(api, api.latestVersion());
-    var table = new Operations(cluster, cluster.audit, false);
+    var table = new Operations(cluster, cluster.audit, Optional.empty(), false);
     apis.addTo(table);
     table.handlerOf(api).orElseThrow().handle(request, cluster.request(api.latestVersion()), reply);
     loop.turn();

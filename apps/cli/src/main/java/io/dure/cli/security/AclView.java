@@ -5,6 +5,7 @@ import io.dure.cli.client.AclSyntax;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.rpc.OwnedTeam;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.AclSet;
@@ -66,6 +67,12 @@ public record AclView(List<Acl> rules) {
       }
       throw failure;
     }
+  }
+
+  /** Like {@link #find(Admin)}, but an owner receives the ACLs on its team's resources. */
+  static Optional<AclView> find(Optional<OwnedTeam> owned, Admin admin)
+      throws ExecutionException, InterruptedException {
+    return owned.isPresent() ? Optional.of(of(owned.get().acls())) : find(admin);
   }
 
   /** Returns the ACLs for exactly this principal, excluding wildcard ACLs. */

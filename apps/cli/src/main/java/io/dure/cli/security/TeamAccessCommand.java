@@ -94,7 +94,7 @@ abstract class TeamAccessCommand implements Callable<Integer> {
         names = "--role",
         required = true,
         paramLabel = "ROLE",
-        description = "owner, writer or reader.")
+        description = "owner, creator, writer, reader or analyst.")
     String role = "";
 
     @Override

@@ -47,7 +47,7 @@ import picocli.CommandLine.Parameters;
 public final class TeamCommand {
   private TeamCommand() {}
 
-  static TeamClient client(ClusterOptions cluster) throws Exception {
+  static TeamClient client(ClusterOptions cluster) {
     return new TeamClient(cluster.connection().dureAdmin()::call);
   }
 

@@ -49,7 +49,7 @@ final class UserCreateCommand implements Callable<Integer> {
   @Option(
       names = "--role",
       paramLabel = "ROLE",
-      description = "Role in the team: owner, writer or reader.")
+      description = "Role in the team: owner, creator, writer, reader or analyst.")
   Optional<String> role = Optional.empty();
 
   @Mixin PasswordOptions password = new PasswordOptions();
@@ -60,7 +60,8 @@ final class UserCreateCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     validateName(name);
     if (team.isPresent() != role.isPresent()) {
-      throw new CommandException("specify both --team and --role (owner, writer or reader)");
+      throw new CommandException(
+          "specify both --team and --role (owner, creator, writer, reader or analyst)");
     }
     Optional<TeamRole> teamRole = role.map(it -> TeamCommand.parse(it, TeamRole::parse));
     List<Acl> requested =
@@ -80,12 +81,14 @@ final class UserCreateCommand implements Callable<Integer> {
                     + " user password %1$s sets a new password.")
                 .formatted(ShellWord.quote(name)));
       }
+      TeamClient teams = TeamCommand.client(cluster);
       Optional<AclView> rules =
-          requested.isEmpty() ? AclView.find(admin) : Optional.of(AclView.all(admin));
+          requested.isEmpty()
+              ? AclView.find(teams.owned(List.of()), admin)
+              : Optional.of(AclView.all(admin));
       ClientLogin login = port.login(cluster, name, password.password());
       List<Acl> before = rules.map(AclView::rules).orElse(List.of());
       String principal = AclSyntax.USER_TYPE + name;
-      TeamClient teams = TeamCommand.client(cluster);
       Optional<Team> joined =
           team.isEmpty()
               ? Optional.empty()

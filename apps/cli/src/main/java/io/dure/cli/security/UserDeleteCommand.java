@@ -10,12 +10,18 @@ import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.config.QuotaTarget;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
+import io.dure.metadata.QuotaEntity;
+import io.dure.metadata.team.Team;
 import io.dure.metadata.team.TeamChange;
 import io.dure.metadata.team.TeamMember;
+import io.dure.rpc.OwnedTeam;
 import io.dure.security.Acl;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
@@ -52,6 +58,9 @@ final class UserDeleteCommand implements Callable<Integer> {
 
   private final List<String> warnings = new ArrayList<>();
 
+  /** The team of a user that runs the command as an owner. */
+  private Optional<OwnedTeam> owned = Optional.empty();
+
   @Override
   public Integer call() throws Exception {
     if (cluster.settings().loginName().filter(names::contains).isPresent()) {
@@ -62,7 +71,8 @@ final class UserDeleteCommand implements Callable<Integer> {
     }
     try (Admin admin = cluster.connection().majorityAdmin()) {
       var access = new AccessWarnings(cluster, admin);
-      AclView rules = AclView.find(admin).orElse(AclView.EMPTY);
+      owned = TeamCommand.client(cluster).owned(List.of());
+      AclView rules = AclView.find(owned, admin).orElse(AclView.EMPTY);
       var users = new ArrayList<User>();
       var unknown = new ArrayList<String>();
       for (String name : new LinkedHashSet<>(names)) {
@@ -99,6 +109,15 @@ final class UserDeleteCommand implements Callable<Integer> {
    */
   private List<ClientQuotaAlteration> removableQuotas(Admin admin, String name)
       throws ExecutionException, InterruptedException {
+    if (owned.isPresent()) {
+      var user = new QuotaEntity.Part(QuotaEntity.Kind.USER, Optional.of(name));
+      if (owned.get().quotas().stream().anyMatch(it -> it.entity().parts().contains(user))) {
+        warnings.add(
+            "the quotas of %s stay for the next user of that name; an administrator can remove them"
+                .formatted(name));
+      }
+      return List.of();
+    }
     var filter =
         ClientQuotaFilter.contains(
             List.of(ClientQuotaFilterComponent.ofEntity(ClientQuotaEntity.USER, name)));
@@ -139,9 +158,26 @@ final class UserDeleteCommand implements Callable<Integer> {
     }
   }
 
+  private static void requireOnlyShares(Team team, User user, Set<Acl> ofRoles) {
+    for (Acl acl : user.acls) {
+      if (!ofRoles.contains(acl) && !team.canShareWith(acl)) {
+        throw new CommandException(
+            "no users were deleted, because only an administrator can remove this ACL: "
+                + AclSyntax.describe(acl));
+      }
+    }
+  }
+
   private void delete(Admin admin, List<User> users) throws Exception {
     TeamClient teams = TeamCommand.client(cluster);
     List<TeamMember> members = teams.list().stream().flatMap(it -> it.members().stream()).toList();
+    Set<Acl> ofRoles = new HashSet<>();
+    owned.ifPresent(it -> {
+      members.stream()
+          .filter(member -> member.team().equals(it.team().name()))
+          .forEach(member -> ofRoles.addAll(member.role().acls(it.team(), member.principal())));
+      users.forEach(user -> requireOnlyShares(it.team(), user, ofRoles));
+    });
     List<Object> deleted = new ArrayList<>();
     List<String> lines = new ArrayList<>();
     for (User user : users) {
@@ -153,7 +189,12 @@ final class UserDeleteCommand implements Callable<Integer> {
           lines.add("removed %s from team %s".formatted(user.name, member.team()));
         }
       }
-      AclChangeCommand.remove(admin, user.acls);
+      if (owned.isPresent()) {
+        List<Acl> shares = user.acls.stream().filter(it -> !ofRoles.contains(it)).toList();
+        teams.change(new TeamChange.Share(owned.get().team().name(), shares, true));
+      } else {
+        AclChangeCommand.remove(admin, user.acls);
+      }
       if (!user.quotas.isEmpty()) {
         admin.alterClientQuotas(user.quotas).all().get();
       }

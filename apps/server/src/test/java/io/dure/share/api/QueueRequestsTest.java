@@ -49,7 +49,7 @@ class QueueRequestsTest {
   private final QueueFixture fixture = new QueueFixture();
   private final FakeCluster cluster = fixture.cluster;
   private final List<String> audited = cluster.audited;
-  private final Operations table = new Operations(cluster, cluster.audit, false);
+  private final Operations table = new Operations(cluster, cluster.audit, Optional.empty(), false);
   private final List<QueueReport> reports = new ArrayList<>();
   private final List<WireError> errors = new ArrayList<>();
   private final List<Redrive> forwarded = new ArrayList<>();

@@ -13,6 +13,7 @@ import io.dure.broker.request.Denial;
 import io.dure.broker.request.RequestContext;
 import io.dure.metadata.Access;
 import io.dure.metadata.BrokerImage;
+import io.dure.metadata.team.TeamOwner;
 import io.dure.rpc.AdminRequest.ListTopicProducers;
 import io.dure.rpc.ClientAdminRequest.DisconnectClients;
 import io.dure.rpc.ClientAdminRequest.ListClients;
@@ -74,9 +75,17 @@ public record ClientRequests(
             this::forward)
         .change(
             DisconnectClients.class,
-            Permission.cluster(ALTER),
+            Permission.cluster(ALTER).orOwner(DisconnectClients.class, ClientRequests::obstacle),
             (request, result, _) -> Optional.of(describe(request.selection(), result)),
             (request, context, done, _) -> disconnect(request, context, done));
+  }
+
+  private static Optional<String> obstacle(TeamOwner owner, DisconnectClients request) {
+    return request
+        .selection()
+        .principal()
+        .map(owner::obstacleToDisconnect)
+        .orElse(Optional.of("An owner must select the clients of one member."));
   }
 
   /** Registers the handlers for requests from other nodes and from the console. */
@@ -147,7 +156,9 @@ public record ClientRequests(
                   all.size() > ListClients.MAX_CLIENTS
                       || parts.stream().anyMatch(it -> it.truncated()),
                   missing,
-                  users.isPresent(),
+                  users
+                      .filter(it -> query.selection().principal().filter(it::contains).isEmpty())
+                      .isPresent(),
                   parts.stream()
                       .mapToLong(it -> it.completeSinceMs())
                       .max()

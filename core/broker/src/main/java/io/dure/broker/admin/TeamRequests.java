@@ -26,6 +26,7 @@ import io.dure.metadata.team.TeamRole;
 import io.dure.metadata.team.TeamUsage;
 import io.dure.rpc.PeerRequest;
 import io.dure.rpc.TeamAdminRequest.ChangeTeam;
+import io.dure.rpc.TeamAdminRequest.DescribeOwnedTeam;
 import io.dure.rpc.TeamAdminRequest.DescribeTeams;
 import io.dure.rpc.TeamAdminRequest.ShareTopics;
 import io.dure.rpc.TeamAdminRequest.TeamOutcome;
@@ -58,9 +59,24 @@ public record TeamRequests(
                     Permission.cluster(DESCRIBE_CONFIGS)
                         .when("for the quotas of other teams' members")),
             (request, context, done, _) -> describe(request, context, done))
+        .read(
+            DescribeOwnedTeam.class,
+            Permission.NONE,
+            (request, context, done, _) -> {
+              Optional<OwnerView> view =
+                  table
+                      .ownerOf(context)
+                      .filter(_ -> !table.isAdministrator(context))
+                      .map(OwnerView::new);
+              blocking.execute(() ->
+                  done.accept(
+                      new DescribeOwnedTeam.Response(
+                          view.map(it -> it.describe(request.candidates())))));
+            })
         .change(
             ChangeTeam.class,
-            Permission.ADMINISTRATOR,
+            Permission.ADMINISTRATOR.orOwner(
+                ChangeTeam.class, (owner, it) -> owner.obstacle(it.change())),
             (it, result, _) -> auditText(it.change(), result),
             (it, context, done, rejected) -> change(it.change(), context, done, rejected))
         .change(
@@ -111,7 +127,14 @@ public record TeamRequests(
       RequestContext context,
       Consumer<TeamOutcome> done,
       Consumer<Denial> rejected) {
-    if (!hasAuthorizer
+    // A controller of an earlier release could not read the request.
+    Optional<String> missingLevel =
+        change instanceof TeamChange.AddMember it
+            ? it.role().level().rejection(cluster.image())
+            : Optional.empty();
+    if (missingLevel.isPresent()) {
+      rejected.accept(new Denial(WireError.INVALID_REQUEST, missingLevel.get()));
+    } else if (!hasAuthorizer
         && (change instanceof TeamChange.AddMember || change instanceof TeamChange.Share)) {
       rejected.accept(
           new Denial(

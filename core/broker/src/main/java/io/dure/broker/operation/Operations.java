@@ -10,9 +10,12 @@ import io.dure.broker.request.Denial;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.RequestContext;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.team.TeamOwner;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.CollectDiagnostics;
 import io.dure.security.AclOperation;
+import io.dure.security.Authorizer;
+import io.dure.text.PrintableText;
 import io.dure.wire.ErrorResponses;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
@@ -83,12 +86,15 @@ public final class Operations {
   private final Map<Class<?>, AdminHandler<?, ?>> adminRequests = new HashMap<>();
   private final Cluster cluster;
   private final AuditTrail audit;
+  private final Optional<Authorizer> authorizer;
   private final boolean isSecure;
 
   /**
    * @param isSecure whether the cluster was created with {@code --secure}
    */
-  public Operations(Cluster cluster, AuditTrail audit, boolean isSecure) {
+  public Operations(
+      Cluster cluster, AuditTrail audit, Optional<Authorizer> authorizer, boolean isSecure) {
+    this.authorizer = authorizer;
     this.cluster = cluster;
     this.audit = audit;
     this.isSecure = isSecure;
@@ -152,7 +158,7 @@ public final class Operations {
       ApiKeys api, Permission permission, Effect effect, Handler<Q, R> handler) {
     Handler<Q, R> authorized =
         (request, context, reply) -> {
-          Optional<Denial> denial = permission.denial(context, isSecure);
+          Optional<Denial> denial = denial(permission, request, context);
           if (denial.isEmpty()) {
             handler.handle(request, context, reply);
             return;
@@ -170,12 +176,36 @@ public final class Operations {
       Class<Q> type, Permission permission, Effect effect, AdminHandler<Q, R> handler) {
     AdminHandler<Q, R> authorized =
         (request, context, done, rejected) ->
-            permission
-                .denial(context, isSecure)
+            denial(permission, request, context)
                 .ifPresentOrElse(rejected, () -> handler.handle(request, context, done, rejected));
     Check.that(adminRequests.put(type, authorized) == null, "%s already has a handler", type);
     rows.add(new Operation(type.getSimpleName(), permission, effect));
     return this;
+  }
+
+  private Optional<Denial> denial(Permission permission, Object request, RequestContext context) {
+    Optional<TeamOwner> owner =
+        permission
+            .forOwners()
+            .flatMap(_ -> ownerOf(context))
+            .filter(_ ->
+                permission.onCluster().stream()
+                    .noneMatch(context.access()::allowsQuietlyOnCluster));
+    if (owner.isEmpty()) {
+      return permission.denial(context, isSecure);
+    }
+    return permission
+        .forOwners()
+        .flatMap(it -> it.obstacle(owner.get(), request))
+        .map(it ->
+            new Denial(
+                WireError.CLUSTER_AUTHORIZATION_FAILED,
+                "Authorization failed: " + PrintableText.escape("%.1000s".formatted(it))));
+  }
+
+  /** Returns the client as the owner of a team, or empty if it is none. */
+  public Optional<TeamOwner> ownerOf(RequestContext context) {
+    return authorizer.flatMap(it -> TeamOwner.of(context.principal(), cluster.image(), it));
   }
 
   /** Returns whether a client has {@link Permission#ADMINISTRATOR}, without logging a denial. */

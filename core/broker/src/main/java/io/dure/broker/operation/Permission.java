@@ -4,6 +4,7 @@ import io.dure.base.Check;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.RequestContext;
 import io.dure.metadata.Access;
+import io.dure.metadata.team.TeamOwner;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.List;
@@ -20,9 +21,14 @@ import java.util.stream.Stream;
  * @param onCluster every request requires one of these operations on the cluster, unless the list
  *     is empty
  * @param requiresLogin whether a secure cluster denies anonymous clients regardless of the ACLs
+ * @param forOwners decides for the owner of a team that lacks the operations on the cluster
  */
 public record Permission(
-    String text, List<Grant> grants, List<AclOperation> onCluster, boolean requiresLogin) {
+    String text,
+    List<Grant> grants,
+    List<AclOperation> onCluster,
+    boolean requiresLogin,
+    Optional<OwnerRule<Object>> forOwners) {
   public static final Permission NONE = new Permission("None", List.of(), List.of(), false);
 
   /** The permission for operations that give lasting access to the cluster or its records. */
@@ -35,6 +41,18 @@ public record Permission(
 
   /** An operation on a type of resource. */
   public record Grant(AclOperation operation, ResourceType type) {}
+
+  /** Decides whether the owner of a team may send a request. */
+  @FunctionalInterface
+  public interface OwnerRule<Q> {
+    /** Returns why it may not, or empty if it may. */
+    Optional<String> obstacle(TeamOwner owner, Q request);
+  }
+
+  private Permission(
+      String text, List<Grant> grants, List<AclOperation> onCluster, boolean requiresLogin) {
+    this(text, grants, onCluster, requiresLogin, Optional.empty());
+  }
 
   public static Permission cluster(AclOperation operation) {
     return of(ResourceType.CLUSTER, "cluster", operation);
@@ -82,6 +100,16 @@ public record Permission(
   /** Restricts the permission to some requests, so that the handler must check it. */
   public Permission when(String condition) {
     return new Permission(text + " (" + condition + ")", grants, List.of(), requiresLogin);
+  }
+
+  /** Also lets the owner of a team send some requests. This must be the last addition. */
+  public <Q> Permission orOwner(Class<Q> type, OwnerRule<Q> rule) {
+    return new Permission(
+        text + ", or an [owner](../secure/teams.md#owners) for the users of its team",
+        grants,
+        onCluster,
+        requiresLogin,
+        Optional.of((owner, request) -> rule.obstacle(owner, type.cast(request))));
   }
 
   /** Returns the denial if the client may not send any request of the operation. */

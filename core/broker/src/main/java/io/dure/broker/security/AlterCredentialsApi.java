@@ -7,6 +7,8 @@ import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.CredentialsImage;
+import io.dure.metadata.team.Team;
+import io.dure.metadata.team.TeamOwner;
 import io.dure.security.ScramCredential;
 import io.dure.security.ScramMechanism;
 import io.dure.wire.WireError;
@@ -74,6 +76,12 @@ public final class AlterCredentialsApi
                   .setErrorMessage(result.message().orElse(null)));
     }
     return response;
+  }
+
+  static Optional<String> obstacle(TeamOwner owner, AlterUserScramCredentialsRequestData request) {
+    return users(request).stream()
+        .flatMap(it -> owner.obstacleToSetPassword(Team.USER_TYPE + it).stream())
+        .findFirst();
   }
 
   private static Set<String> users(AlterUserScramCredentialsRequestData request) {

@@ -5,6 +5,8 @@ import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.metadata.CredentialsImage;
+import io.dure.metadata.team.Team;
+import io.dure.metadata.team.TeamOwner;
 import io.dure.security.ScramCredential;
 import io.dure.security.ScramMechanism;
 import io.dure.wire.WireError;
@@ -12,6 +14,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
@@ -39,6 +42,15 @@ public final class DescribeCredentialsHandler
       RequestContext context,
       Reply<DescribeUserScramCredentialsResponseData> reply) {
     reply.send(described(requestedUsers(request), cluster.image().credentials()));
+  }
+
+  /** An owner must name one user, because a list of only its own would pass for a complete one. */
+  static Optional<String> obstacle(
+      TeamOwner owner, DescribeUserScramCredentialsRequestData request) {
+    List<String> users = requestedUsers(request);
+    return users.size() == 1
+        ? owner.obstacleToGiveRole(Team.USER_TYPE + users.getFirst())
+        : Optional.of("Listing users requires DESCRIBE on the cluster.");
   }
 
   private static List<String> requestedUsers(DescribeUserScramCredentialsRequestData request) {

@@ -10,6 +10,8 @@ import io.dure.broker.request.Denial;
 import io.dure.broker.request.MetadataLag;
 import io.dure.broker.request.RequestContext;
 import io.dure.metadata.CredentialsImage;
+import io.dure.metadata.team.Team;
+import io.dure.metadata.team.TeamOwner;
 import io.dure.rpc.PasswordAdminRequest.ChangePassword;
 import io.dure.rpc.PasswordAdminRequest.DescribePassword;
 import io.dure.rpc.PeerRequest;
@@ -27,13 +29,19 @@ record PasswordRequests(Cluster cluster) {
     table
         .read(
             DescribePassword.class,
-            Permission.cluster(DESCRIBE),
+            Permission.cluster(DESCRIBE)
+                .orOwner(DescribePassword.class, (owner, it) -> obstacle(owner, it.user())),
             (it, _, done, _) -> done.accept(describe(it.user())))
         .change(
             ChangePassword.class,
-            Permission.ADMINISTRATOR,
+            Permission.ADMINISTRATOR.orOwner(
+                ChangePassword.class, (owner, it) -> obstacle(owner, it.change().user())),
             (it, _, _) -> Optional.of(it.change().text()),
             this::change);
+  }
+
+  private static Optional<String> obstacle(TeamOwner owner, String user) {
+    return owner.obstacleToSetPassword(Team.USER_TYPE + user);
   }
 
   private DescribePassword.Response describe(String user) {

@@ -15,6 +15,8 @@ import io.dure.broker.request.Handler;
 import io.dure.broker.request.OffloadedHandler;
 import io.dure.wire.WireError;
 import java.util.concurrent.Executor;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -47,11 +49,15 @@ public final class SecurityApis {
             withAuthorizer(new DeleteAclsApi(), cluster, hasAuthorizer))
         .read(
             ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
-            cluster(DESCRIBE),
+            cluster(DESCRIBE)
+                .orOwner(
+                    DescribeUserScramCredentialsRequestData.class,
+                    DescribeCredentialsHandler::obstacle),
             new DescribeCredentialsHandler(cluster))
         .change(
             ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
-            Permission.ADMINISTRATOR,
+            Permission.ADMINISTRATOR.orOwner(
+                AlterUserScramCredentialsRequestData.class, AlterCredentialsApi::obstacle),
             SecurityChanges::credentialsAltered,
             ForwardingHandler.of(new AlterCredentialsApi(), cluster))
         .read(

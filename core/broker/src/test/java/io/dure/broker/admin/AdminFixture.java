@@ -99,7 +99,7 @@ public final class AdminFixture {
   }
 
   Operations table(Optional<JoinTokens> tokens, CertificateAuthorities authorities) {
-    var table = new Operations(cluster, cluster.audit, tokens.isPresent());
+    var table = new Operations(cluster, cluster.audit, Optional.empty(), tokens.isPresent());
     new AdminApi(reports, tokens, authorities, Runnable::run).addTo(table);
     var backup = new BrokerSettings.Backup(Optional.of("file:///backup"), 5_000);
     var settings = Modified.of(BrokerParts.SETTINGS).with(BrokerSettings::backup, backup).get();

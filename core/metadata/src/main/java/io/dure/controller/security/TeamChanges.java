@@ -57,7 +57,10 @@ public final class TeamChanges {
               .or(() -> staleness(it, team))
               .or(() -> teams.conflict(it.definition()));
       case TeamChange.Delete _, TeamChange.RemoveMember _ -> Optional.empty();
-      case TeamChange.AddMember it -> team.isEmpty() ? unknown(it) : memberRejection(it);
+      case TeamChange.AddMember it ->
+          team.isEmpty()
+              ? unknown(it)
+              : it.role().level().rejection(context.image()).or(() -> memberRejection(it));
       case TeamChange.Share it -> team.isEmpty() ? unknown(it) : shareRejection(it, team.get());
     };
   }

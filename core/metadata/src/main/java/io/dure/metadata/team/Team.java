@@ -1,9 +1,13 @@
 package io.dure.metadata.team;
 
 import io.dure.config.TopicKeys;
+import io.dure.security.Acl;
+import io.dure.security.AclOperation;
+import io.dure.security.PermissionType;
 import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +25,8 @@ import java.util.stream.Stream;
  */
 public record Team(String name, String prefix, List<TopicRule> rules, Limits limits) {
   public static final String DEAD_LETTERS = "dlq.";
+  public static final String USER_TYPE = "User:";
+  private static final String SEPARATORS = "._-";
   private static final int MAX_RULES = 50;
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9._-]{0,63}");
   private static final Pattern PREFIX = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9._-]{0,99}");
@@ -65,6 +71,53 @@ public record Team(String name, String prefix, List<TopicRule> rules, Limits lim
   /** Returns whether the pattern matches only topics of this team. */
   public boolean ownsTopics(ResourcePattern pattern) {
     return pattern.type() == ResourceType.TOPIC && ownsTopic(pattern.name());
+  }
+
+  /** Returns whether the pattern matches only topics, groups or transactional IDs of this team. */
+  public boolean owns(ResourcePattern pattern) {
+    return switch (pattern.type()) {
+      case TOPIC, GROUP, TRANSACTIONAL_ID -> ownsTopic(pattern.name());
+      case CLUSTER, DELEGATION_TOKEN, USER -> false;
+    };
+  }
+
+  /** Returns whether the ACL grants a permission on something that is not this team's. */
+  public boolean allowsOutside(Acl acl) {
+    return acl.permission() == PermissionType.ALLOW && !owns(acl.resource());
+  }
+
+  /** Returns whether the ACL allows reading or writing topics of this team, from any host. */
+  public boolean canShareWith(Acl acl) {
+    return ownsTopics(acl.resource())
+        && acl.permission() == PermissionType.ALLOW
+        && (acl.operation() == AclOperation.READ || acl.operation() == AclOperation.WRITE)
+        && acl.host().equals(Acl.ANY_HOST);
+  }
+
+  /** Returns the prefix without its final separator. */
+  public String userStem() {
+    boolean endsWithSeparator = SEPARATORS.indexOf(prefix.charAt(prefix.length() - 1)) >= 0;
+    return endsWithSeparator ? prefix.substring(0, prefix.length() - 1) : prefix;
+  }
+
+  /**
+   * Returns the team for which the name of a user is reserved: it starts with that team's {@link
+   * #userStem} and a separator. The longest stem decides, and among equal ones the exact prefix.
+   */
+  public static Optional<Team> ofUserName(Collection<Team> teams, String principal) {
+    return teams.stream()
+        .filter(it -> it.startsUserName(principal))
+        .max(
+            Comparator.comparingInt((Team it) -> it.userStem().length())
+                .thenComparing(it -> principal.startsWith(USER_TYPE + it.prefix))
+                .thenComparing(Team::prefix));
+  }
+
+  private boolean startsUserName(String principal) {
+    String start = USER_TYPE + userStem();
+    return principal.startsWith(start)
+        && principal.length() > start.length()
+        && SEPARATORS.indexOf(principal.charAt(start.length())) >= 0;
   }
 
   /** Returns the rules that a topic breaks. */

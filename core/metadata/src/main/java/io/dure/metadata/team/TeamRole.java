@@ -1,11 +1,15 @@
 package io.dure.metadata.team;
 
 import static io.dure.security.AclOperation.ALL;
+import static io.dure.security.AclOperation.CREATE;
+import static io.dure.security.AclOperation.DELETE;
+import static io.dure.security.AclOperation.DESCRIBE;
 import static io.dure.security.AclOperation.DESCRIBE_CONFIGS;
 import static io.dure.security.AclOperation.READ;
 import static io.dure.security.AclOperation.WRITE;
 import static io.dure.security.ResourcePattern.prefixed;
 
+import io.dure.metadata.FeatureLevel;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.PermissionType;
@@ -18,9 +22,15 @@ import java.util.stream.Stream;
 
 /** What a member may do with the resources of its team. Each role includes the preceding ones. */
 public enum TeamRole {
+  /** Reads only in groups of its own, so it cannot move the offsets of other members. */
+  ANALYST,
   READER,
   WRITER,
+  /** Also creates topics, and deletes those of its own, as Kafka Streams does. */
+  CREATOR,
   OWNER;
+
+  private static final List<AclOperation> READING = List.of(READ, DESCRIBE_CONFIGS);
 
   /** Parses a role. Throws {@link IllegalArgumentException} with a message for the user. */
   public static TeamRole parse(String text) {
@@ -29,11 +39,17 @@ public enum TeamRole {
         .findFirst()
         .orElseThrow(() ->
             new IllegalArgumentException(
-                "'%s' is not a role; use owner, writer or reader".formatted(text)));
+                "'%s' is not a role; use owner, creator, writer, reader or analyst"
+                    .formatted(text)));
   }
 
   public String text() {
     return name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns the level from which the metadata can store this role. */
+  public FeatureLevel level() {
+    return this == ANALYST || this == CREATOR ? FeatureLevel.RELEASE_0_6 : FeatureLevel.BASE;
   }
 
   /** Returns the ACLs of a member with this role. */
@@ -45,20 +61,33 @@ public enum TeamRole {
     List<Acl> acls = new ArrayList<>();
     for (ResourcePattern resource : resources) {
       for (AclOperation operation : operations(resource.type())) {
-        acls.add(new Acl(resource, principal, Acl.ANY_HOST, operation, PermissionType.ALLOW));
+        acls.add(allow(principal, operation, resource));
       }
+    }
+    String own = team.prefix() + principal.substring(principal.indexOf(':') + 1);
+    if (this == ANALYST) {
+      acls.add(allow(principal, READ, prefixed(ResourceType.GROUP, own + "/")));
+    } else if (this == CREATOR) {
+      acls.add(allow(principal, DELETE, prefixed(ResourceType.TOPIC, own + "-")));
     }
     return acls;
   }
 
+  private static Acl allow(String principal, AclOperation operation, ResourcePattern resource) {
+    return new Acl(resource, principal, Acl.ANY_HOST, operation, PermissionType.ALLOW);
+  }
+
   private List<AclOperation> operations(ResourceType type) {
     if (type == ResourceType.TRANSACTIONAL_ID) {
-      return this == READER ? List.of() : List.of(WRITE);
-    } else if (this == OWNER) {
-      return List.of(ALL);
+      return this == ANALYST || this == READER ? List.of() : List.of(WRITE);
     }
-    return this == WRITER && type == ResourceType.TOPIC
-        ? List.of(READ, WRITE, DESCRIBE_CONFIGS)
-        : List.of(READ, DESCRIBE_CONFIGS);
+    boolean isTopic = type == ResourceType.TOPIC;
+    return switch (this) {
+      case OWNER -> List.of(ALL);
+      case CREATOR -> isTopic ? List.of(READ, WRITE, CREATE, DESCRIBE_CONFIGS) : READING;
+      case WRITER -> isTopic ? List.of(READ, WRITE, DESCRIBE_CONFIGS) : READING;
+      case READER -> READING;
+      case ANALYST -> isTopic ? READING : List.of(DESCRIBE, DESCRIBE_CONFIGS);
+    };
   }
 }

@@ -4,10 +4,7 @@ import io.dure.base.Check;
 import io.dure.base.SortedTree;
 import io.dure.metadata.MetadataRecord;
 import io.dure.security.Acl;
-import io.dure.security.AclOperation;
 import io.dure.security.AclSet;
-import io.dure.security.PermissionType;
-import io.dure.security.ResourceType;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -113,11 +110,7 @@ public final class TeamsImage {
 
   /** Returns whether the ACL shares topics of a team: it allows READ or WRITE without a role. */
   public boolean isShare(Acl acl) {
-    return acl.resource().type() == ResourceType.TOPIC
-        && acl.permission() == PermissionType.ALLOW
-        && (acl.operation() == AclOperation.READ || acl.operation() == AclOperation.WRITE)
-        && acl.host().equals(Acl.ANY_HOST)
-        && ofTopic(acl.resource().name()).isPresent()
+    return ofTopic(acl.resource().name()).filter(it -> it.canShareWith(acl)).isPresent()
         && !isOfRole(acl);
   }
 

@@ -151,7 +151,7 @@ class MirrorAdminRequestsTest {
   }
 
   private String change(MirrorAdminRequest<Changed> request) {
-    var table = new Operations(cluster, cluster.audit, false);
+    var table = new Operations(cluster, cluster.audit, Optional.empty(), false);
     requests.addTo(table);
     Object outcome =
         this.<Changed>call(

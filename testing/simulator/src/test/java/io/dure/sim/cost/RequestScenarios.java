@@ -175,6 +175,7 @@ final class RequestScenarios {
     requests.send(new TeamAdminRequest.ChangeTeam(new TeamChange.Define(Optional.empty(), team)));
     requests.send(new TeamAdminRequest.ShareTopics(new TeamChange.Share("team", List.of(), false)));
     requests.send(new TeamAdminRequest.DescribeTeams(Optional.of("team")));
+    requests.send(new TeamAdminRequest.DescribeOwnedTeam(List.of()));
   }
 
   /** Simulated brokers have no SASL, join tokens or CAs. */
