@@ -5,7 +5,6 @@ import static io.dure.text.Json.object;
 import io.dure.admin.Grant;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.files.Change.Action;
-import io.dure.cli.security.AclBindings;
 import io.dure.cli.security.AclView;
 import io.dure.cli.terminal.CommandException;
 import io.dure.security.Acl;
@@ -25,21 +24,17 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclBindingFilter;
 
 /** The section {@code acls}, together with the permissions in the section {@code users}. */
 final class AclSection {
-  private static final org.apache.kafka.common.acl.AclOperation ALTER =
-      org.apache.kafka.common.acl.AclOperation.ALTER;
-
   /** The types whose names a prefix does not cover. */
   private static final Set<ResourceType> UNOWNED =
       Set.of(ResourceType.CLUSTER, ResourceType.USER, ResourceType.DELEGATION_TOKEN);
+
+  private static final String ANONYMOUS = AclSyntax.USER_TYPE + "ANONYMOUS";
 
   private final Map<Acl, Location> declared = new HashMap<>();
 
@@ -116,6 +111,10 @@ final class AclSection {
     return declared.containsKey(acl);
   }
 
+  void forEachDeclared(BiConsumer<Acl, Location> action) {
+    declared.forEach(action);
+  }
+
   void compare(Plan plan, TeamSection teams) throws ExecutionException, InterruptedException {
     if (declared.isEmpty()
         && plan.ownership.users().isEmpty()
@@ -123,24 +122,20 @@ final class AclSection {
         && plan.ownership.prefixes("users").isEmpty()) {
       return;
     }
-    Admin admin = plan.state.admin;
     Set<Acl> actual = new HashSet<>(plan.state.acls());
     var wanted = new HashMap<Acl, Location>();
     // Kafka's tools store ACLs that this one would not create, and an export must accept them.
     declared.forEach((acl, at) ->
         plan.problems.attempt(() -> wanted.put(actual.contains(acl) ? acl : checked(acl, at), at)));
-    Step<AclBinding> creations =
-        plan.step(Step.batched(batch -> admin.createAcls(batch).values()::get));
-    Step<AclBindingFilter> deletions =
-        plan.removal(
-            Step.batched(batch -> {
-              Future<?> all = admin.deleteAcls(batch).all();
-              return _ -> all;
-            }));
+    Step<Acl> creations = plan.step(Step.batched(plan.state::addAcls));
+    Step<Acl> deletions = plan.removal(Step.batched(plan.state::removeAcls));
+    Step<Acl> ownDenials = plan.last(Step.batched(plan.state::addAcls));
+    Step<Acl> ownDeletions = plan.last(Step.batched(plan.state::removeAcls));
     for (Acl acl : AclView.of(wanted.keySet()).rules()) {
       if (!actual.contains(acl) && !added.containsKey(acl)) {
         Change change = change(plan, Action.CREATE, acl, Objects.requireNonNull(wanted.get(acl)));
-        creations.add(change, AclBindings.binding(acl));
+        boolean restrictsSelf = acl.permission() == PermissionType.DENY && appliesToSelf(plan, acl);
+        (restrictsSelf ? ownDenials : creations).add(change, acl);
         if (!plan.state.hasAuthorizer()) {
           change.reject(
               "the cluster has no ACLs, because it was started without --secure or an authorizer");
@@ -153,10 +148,15 @@ final class AclSection {
               ? Optional.empty()
               : plan.ownership.of(acl, teams.after.values());
       if (owner.isPresent()) {
-        deletions.add(
-            change(plan, Action.REMOVE, acl, owner.get()), AclBindings.binding(acl).toFilter());
+        Change change = change(plan, Action.REMOVE, acl, owner.get());
+        (appliesToSelf(plan, acl) && plan.includes(change) ? ownDeletions : deletions)
+            .add(change, acl);
       }
     }
+  }
+
+  private static boolean appliesToSelf(Plan plan, Acl acl) {
+    return acl.principal().equals(Acl.EVERYONE) || plan.state.isSelf(acl.principal());
   }
 
   /** Returns the name that decides to which prefix an ACL belongs. */
@@ -167,7 +167,16 @@ final class AclSection {
   private Change change(Plan plan, Action action, Acl acl, Location at)
       throws ExecutionException, InterruptedException {
     Change change = plan.add(action, "acl", AclSyntax.describe(acl), at);
-    plan.requireOnCluster(change, ALTER);
+    boolean isOwnShare = action == Action.CREATE && plan.state.isSelf(acl.principal());
+    boolean isForOneUser =
+        !acl.principal().equals(Acl.EVERYONE) && !acl.principal().equals(ANONYMOUS);
+    plan.requireToManage(
+        change,
+        it ->
+            it.team().canShareWith(acl) && isForOneUser && !isOwnShare
+                ? Optional.empty()
+                : Optional.of(
+                    "an owner can only share topics with another user, for reading or writing; any other ACL requires ALTER on the cluster"));
     (change.isRemoval() ? removed : added).put(acl, change);
     return change;
   }

@@ -1,13 +1,19 @@
 package io.dure.cli.files;
 
 import io.dure.admin.TeamClient;
+import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterView;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.ShareGroups;
+import io.dure.cli.security.AclBindings;
 import io.dure.cli.security.AclView;
+import io.dure.cli.security.ScramUsers;
 import io.dure.config.TopicKeys;
+import io.dure.metadata.QuotasImage;
+import io.dure.metadata.team.TeamChange;
+import io.dure.rpc.OwnedTeam;
 import io.dure.security.Acl;
 import io.dure.security.PermissionType;
 import io.dure.security.ResourceType;
@@ -21,8 +27,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
@@ -38,6 +46,8 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +87,7 @@ final class ClusterState {
   private @Nullable Set<AclOperation> clusterOperations;
   private @Nullable List<Acl> acls;
   private boolean hasAuthorizer;
+  private Optional<OwnedTeam> owned = Optional.empty();
 
   ClusterState(ClusterOptions cluster, Admin admin) {
     this.cluster = cluster;
@@ -85,6 +96,78 @@ final class ClusterState {
 
   TeamClient teams() {
     return new TeamClient(cluster.connection().dureAdmin()::call);
+  }
+
+  /** From now on, reads and changes users, ACLs and quotas as the owner of this team. */
+  void actAsOwnerOf(OwnedTeam team) {
+    owned = Optional.of(team);
+    acls = AclView.of(team.acls()).rules();
+    hasAuthorizer = true;
+  }
+
+  Optional<OwnedTeam> owned() {
+    return owned;
+  }
+
+  /** Returns whether the command has logged in as this principal. */
+  boolean isSelf(String principal) {
+    return cluster
+        .settings()
+        .loginName()
+        .map(it -> AclSyntax.USER_TYPE + it)
+        .equals(Optional.of(principal));
+  }
+
+  /** Returns the users that have a password, with their mechanisms. */
+  Map<String, List<String>> users() throws ExecutionException, InterruptedException {
+    return owned.isPresent()
+        ? new TreeMap<>(owned.get().mechanisms())
+        : new ScramUsers(admin).all();
+  }
+
+  Map<ClientQuotaEntity, Map<String, Double>> quotas()
+      throws ExecutionException, InterruptedException {
+    if (owned.isEmpty()) {
+      return new HashMap<>(admin.describeClientQuotas(ClientQuotaFilter.all()).entities().get());
+    }
+    var quotas = new HashMap<ClientQuotaEntity, Map<String, Double>>();
+    for (QuotasImage.Quotas each : owned.get().quotas()) {
+      var entity = new HashMap<String, @Nullable String>();
+      each.entity()
+          .parts()
+          .forEach(it -> entity.put(it.kind().kafkaName(), it.name().orElse(null)));
+      quotas.put(new ClientQuotaEntity(entity), each.values());
+    }
+    return quotas;
+  }
+
+  /** Sends a request that adds ACLs, and returns the result for each. */
+  Function<Acl, @Nullable Future<?>> addAcls(List<Acl> added)
+      throws ExecutionException, InterruptedException {
+    if (owned.isPresent()) {
+      return share(added, false);
+    }
+    var results = admin.createAcls(added.stream().map(AclBindings::binding).toList()).values();
+    return it -> results.get(AclBindings.binding(it));
+  }
+
+  /** Like {@link #addAcls}. */
+  Function<Acl, @Nullable Future<?>> removeAcls(List<Acl> removed)
+      throws ExecutionException, InterruptedException {
+    if (owned.isPresent()) {
+      return share(removed, true);
+    }
+    Future<?> all =
+        admin
+            .deleteAcls(removed.stream().map(it -> AclBindings.binding(it).toFilter()).toList())
+            .all();
+    return _ -> all;
+  }
+
+  private Function<Acl, @Nullable Future<?>> share(List<Acl> shares, boolean isRevoked)
+      throws ExecutionException, InterruptedException {
+    teams().change(new TeamChange.Share(owned.orElseThrow().team().name(), shares, isRevoked));
+    return _ -> CompletableFuture.completedFuture(true);
   }
 
   /** Returns the topics that the user may describe, without internal ones. */
@@ -142,7 +225,7 @@ final class ClusterState {
       throws ExecutionException, InterruptedException {
     var probes = new HashSet<String>();
     prefixes.forEach(it -> probes.add(it + PROBE));
-    if (!prefixes.isEmpty() && mayOnCluster(AclOperation.DESCRIBE)) {
+    if (!prefixes.isEmpty() && (owned.isPresent() || mayOnCluster(AclOperation.DESCRIBE))) {
       acls().stream()
           .filter(it ->
               it.permission() == PermissionType.DENY && it.resource().type() == ResourceType.TOPIC)

@@ -1,13 +1,19 @@
 package io.dure.cli.files;
 
+import io.dure.rpc.OwnedTeam;
+import io.dure.rpc.TeamAdminRequest.DescribeOwnedTeam;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 
 /** Everything that the files declare. The constructor finds the errors that need no cluster. */
 final class Declarations {
+  private static final List<String> ACCESS_SECTIONS = List.of("users", "members", "acls", "quotas");
+
+  private final ResourceFiles files;
   private final Ownership ownership;
   private final TeamSection teams;
   private final MemberSection members;
@@ -22,6 +28,7 @@ final class Declarations {
   private final Optional<Location> access;
 
   Declarations(ResourceFiles files) {
+    this.files = files;
     var problems = new Problems();
     ownership = new Ownership(files, problems);
     teams = new TeamSection(files, problems);
@@ -34,9 +41,10 @@ final class Declarations {
     users = new UserSection(files, acls, quotas, problems);
     problems.requireNone();
     access =
-        Stream.of("users", "members", "acls", "quotas")
+        ACCESS_SECTIONS.stream()
             .flatMap(key -> files.with(key).stream().map(it -> it.required(key).at()))
-            .findFirst();
+            .findFirst()
+            .or(ownership::wholeCluster);
     users.claim(ownership);
     members.claim(ownership);
   }
@@ -51,6 +59,10 @@ final class Declarations {
     var plan = new Plan(state, ownership, mode);
     teams.compare(plan);
     plan.problems.requireNone();
+    var confinement = new TeamConfinement(files, plan, teams);
+    confinement.checkNames();
+    plan.problems.requireNone();
+    ownedTeam(state).ifPresent(state::actAsOwnerOf);
     if (mode == Plan.Mode.APPLY_AND_PRUNE && ownership.isEmpty()) {
       plan.warnings.add(
           "--prune removes nothing, because the files have no team, prefixes or users");
@@ -62,6 +74,8 @@ final class Declarations {
       members.compare(plan, teams, acls);
       acls.compare(plan, teams);
       users.compare(plan, members, acls, clientFiles);
+      users.checkRemovals(plan, members);
+      confinement.checkUsers(acls, users);
       quotas.compare(plan);
     } catch (ExecutionException e) {
       if (!(e.getCause() instanceof ClusterAuthorizationException) || access.isEmpty()) {
@@ -70,7 +84,7 @@ final class Declarations {
       throw access
           .get()
           .error(
-              "users, members, acls and quotas can be compared only with DESCRIBE and DESCRIBE_CONFIGS on the cluster; move these keys to a file that an administrator applies");
+              "users, members, acls and quotas can be compared only with DESCRIBE and DESCRIBE_CONFIGS on the cluster, or by the owner of a team if all documents are that team's");
     }
     queues.compare(plan, topics);
     plan.problems.requireNone();
@@ -78,5 +92,22 @@ final class Declarations {
     AccessLosses.add(plan, acls, users);
 
     return plan;
+  }
+
+  /** Returns the team that the user owns, if all documents are that team's and need its users. */
+  private Optional<OwnedTeam> ownedTeam(ClusterState state)
+      throws ExecutionException, InterruptedException {
+    List<Optional<String>> names =
+        files.documents().stream().map(TeamSection::nameOf).distinct().toList();
+    if (access.isEmpty()
+        || names.size() != 1
+        || names.getFirst().isEmpty()
+        || state.mayOnCluster(AclOperation.ALTER)) {
+      return Optional.empty();
+    }
+    return state
+        .teams()
+        .owned(members.principals().stream().limit(DescribeOwnedTeam.MAX_CANDIDATES).toList())
+        .filter(it -> names.getFirst().equals(Optional.of(it.team().name())));
   }
 }

@@ -71,7 +71,14 @@ final class Export {
   String ownerOfAcl(Acl acl) {
     return AclSection.ownedName(acl)
         .filter(it -> Ownership.isOfTeam(it, teams) || prefixes().stream().anyMatch(it::startsWith))
-        .orElseGet(() -> ownerOfUser(AclSection.user(acl.principal())));
+        .or(() ->
+            Optional.of(ownerOfUser(AclSection.user(acl.principal())))
+                .filter(it -> !isInDocumentOfTeam(it)))
+        .orElse(OTHERS);
+  }
+
+  private boolean isInDocumentOfTeam(String name) {
+    return documentOf(name).map(documents::get).filter(it -> it.containsKey("team")).isPresent();
   }
 
   /** Notes a team of the cluster, whether or not it is exported. */

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,6 +47,14 @@ public final class ExportCommand implements Callable<Integer> {
     try (Admin admin = cluster.connection().majorityAdmin()) {
       var state = new ClusterState(cluster, admin);
       List<TeamReport> teams = state.teams().list();
+      if (!teams.isEmpty() && !state.mayOnCluster(AclOperation.DESCRIBE)) {
+        state.teams().owned(List.of()).ifPresent(state::actAsOwnerOf);
+      }
+      if (state.owned().isPresent() && team.isEmpty()) {
+        warn(
+            "users, ACLs and quotas outside team %s are omitted, because they require DESCRIBE and DESCRIBE_CONFIGS on the cluster"
+                .formatted(state.owned().get().team().name()));
+      }
       addDocuments(teams, export);
       TopicSection.export(state, export);
       QueueSection.export(state, export);

@@ -2,7 +2,6 @@ package io.dure.cli.files;
 
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.files.Change.Action;
-import io.dure.cli.security.AclBindings;
 import io.dure.metadata.team.TeamChange;
 import io.dure.metadata.team.TeamMember;
 import io.dure.metadata.team.TeamRole;
@@ -19,7 +18,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
-import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
 
 /** The section {@code members}, together with the roles in the section {@code users}. */
@@ -35,6 +33,8 @@ final class MemberSection {
 
   /** Those among them whose passwords the files cover too. */
   private final Set<String> ownedUsers = new HashSet<>();
+
+  final Map<String, Change> removed = new HashMap<>();
 
   MemberSection(ResourceFiles files, Problems problems) {
     for (Yaml document : files.documents()) {
@@ -79,6 +79,10 @@ final class MemberSection {
     return declared.containsKey(principal);
   }
 
+  Set<String> principals() {
+    return declared.keySet();
+  }
+
   /** Returns the declaration that covers a user because it is or becomes a member. */
   Optional<Location> ownerOfUser(String principal) {
     return Optional.ofNullable(declared.get(principal))
@@ -115,6 +119,7 @@ final class MemberSection {
     Set<Acl> stored = principals.isEmpty() ? Set.of() : new HashSet<>(plan.state.acls());
     Step<Step.Task> additions = plan.step(Step.oneByOne());
     Step<Step.Task> removals = plan.removal(Step.oneByOne());
+    Step<Step.Task> ownRole = plan.last(Step.oneByOne());
     for (String principal : principals) {
       Declared declaration = declared.get(principal);
       TeamMember before = actual.get(principal);
@@ -141,7 +146,12 @@ final class MemberSection {
             "it is a member of team %s, whose users are not in these files"
                 .formatted(before.team()));
       }
-      plan.requireOnCluster(change, AclOperation.ALTER);
+      if (after == null) {
+        plan.requireToManage(change, _ -> Optional.empty());
+        removed.put(principal, change);
+      } else {
+        plan.requireToManageUser(change, principal);
+      }
       granted.stream().filter(it -> !stored.contains(it)).forEach(it -> acls.added.put(it, change));
       var kept = new ArrayList<Acl>();
       for (Acl acl : aclsOf.apply(before)) {
@@ -151,7 +161,9 @@ final class MemberSection {
           acls.removed.put(acl, change);
         }
       }
-      (after == null ? removals : additions)
+      boolean mayRestrictSelf =
+          before != null && !isSame && plan.state.isSelf(principal) && plan.includes(change);
+      (mayRestrictSelf ? ownRole : after == null ? removals : additions)
           .add(change, () -> apply(plan.state, before, after, kept));
     }
   }
@@ -169,7 +181,10 @@ final class MemberSection {
       state.teams().change(new TeamChange.AddMember(after.team(), after.principal(), after.role()));
     }
     if (!kept.isEmpty()) {
-      state.admin.createAcls(kept.stream().map(AclBindings::binding).toList()).all().get();
+      var results = state.addAcls(kept);
+      for (Acl acl : kept) {
+        Objects.requireNonNull(results.apply(acl)).get();
+      }
     }
   }
 

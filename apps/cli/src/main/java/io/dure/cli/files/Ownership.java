@@ -1,6 +1,7 @@
 package io.dure.cli.files;
 
 import io.dure.admin.Grant;
+import io.dure.cli.client.AclSyntax;
 import io.dure.cli.terminal.CommandException;
 import io.dure.metadata.team.Team;
 import io.dure.security.Acl;
@@ -8,23 +9,36 @@ import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
  * The names for which the files claim to be complete, so that any other resource among them is a
  * difference. A document claims its prefixes only for the sections that it has. It also claims the
- * quotas of the users that it declares, and their ACLs outside the prefixes of teams.
+ * quotas of the users that it declares and, unless it is a team's, their ACLs outside all teams.
  */
 final class Ownership {
   private record Claim(String section, String prefix, Location at) {}
+
+  private static final String WHOLE_CLUSTER = "*";
+
+  /** Applications register their own schemas, and a cluster may have no registry. */
+  private static final List<String> SECTIONS_OF_CLUSTER =
+      List.of("topics", "queues", "users", "members", "acls", "quotas");
 
   private final List<Claim> claims = new ArrayList<>();
   private final List<ResourcePattern> ignored = new ArrayList<>();
   private final Map<String, Location> users = new TreeMap<>();
   private final Map<String, String> members = new TreeMap<>();
+
+  /** The principals that documents without a team declare. */
+  private final Set<String> unconfined = new HashSet<>();
+
+  private Optional<Location> wholeCluster = Optional.empty();
 
   Ownership(ResourceFiles files, Problems problems) {
     files.forEachItem(
@@ -32,7 +46,21 @@ final class Ownership {
     for (Yaml document : files.documents()) {
       problems.attempt(() -> {
         for (Yaml prefix : document.items("prefixes")) {
-          claim(document, prefix.parse(Ownership::prefix), prefix.at());
+          if (prefix.text().equals(WHOLE_CLUSTER)) {
+            wholeCluster = Optional.of(prefix.at());
+            SECTIONS_OF_CLUSTER.forEach(it -> claims.add(new Claim(it, "", prefix.at())));
+            claim(document, "", prefix.at());
+          } else {
+            claim(document, prefix.parse(Ownership::prefix), prefix.at());
+          }
+        }
+        if (document.get("team").isEmpty()) {
+          document
+              .get("users")
+              .ifPresent(it ->
+                  it.entries()
+                      .keySet()
+                      .forEach(name -> unconfined.add(AclSyntax.USER_TYPE + name)));
         }
       });
     }
@@ -83,6 +111,11 @@ final class Ownership {
     return users;
   }
 
+  /** Returns the declaration by which the files describe the whole cluster. */
+  Optional<Location> wholeCluster() {
+    return wholeCluster;
+  }
+
   boolean isEmpty() {
     return claims.isEmpty() && users.isEmpty();
   }
@@ -107,9 +140,14 @@ final class Ownership {
    */
   Optional<Location> of(Acl acl, Collection<Team> teams) {
     Optional<String> name = AclSection.ownedName(acl);
+    if (wholeCluster.isPresent()) {
+      return wholeCluster.filter(_ ->
+          !isIgnored(AclSection.user(acl.principal())) && name.filter(this::isIgnored).isEmpty());
+    }
     return name.flatMap(it -> of("acls", it).or(() -> of("users", it)))
         .or(() ->
             name.filter(it -> isIgnored(it) || isOfTeam(it, teams)).isPresent()
+                    || !unconfined.contains(acl.principal())
                 ? Optional.empty()
                 : Optional.ofNullable(users.get(acl.principal())));
   }

@@ -2,6 +2,7 @@ package io.dure.cli.files;
 
 import io.dure.cli.client.OwnPermissions;
 import io.dure.rpc.CheckPermissions.Item;
+import io.dure.rpc.OwnedTeam;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -22,7 +24,7 @@ import org.apache.kafka.common.errors.PolicyViolationException;
  * The changes that make a cluster match the files, and the requests that make them. There is no
  * state besides the cluster, and each request leaves it in a state from which the next plan
  * continues. Removals come last and in reverse order, so a replacement exists before the original
- * is removed.
+ * is removed. The user's own permissions are revoked after everything else.
  */
 final class Plan {
   enum Mode {
@@ -43,6 +45,7 @@ final class Plan {
   final Set<String> warnings = new LinkedHashSet<>();
   private final List<Step<?>> steps = new ArrayList<>();
   private final List<Step<?>> removals = new ArrayList<>();
+  private final List<Step<?>> lastSteps = new ArrayList<>();
   private final Map<Change, Set<Item>> required = new LinkedHashMap<>();
 
   /** The client files that have been written for new users. */
@@ -70,6 +73,15 @@ final class Plan {
     return step;
   }
 
+  /**
+   * Adds a step that takes permissions from the user itself. It may have only changes that the plan
+   * {@linkplain #includes includes}.
+   */
+  <T> Step<T> last(Step<T> step) {
+    lastSteps.add(step);
+    return step;
+  }
+
   /** Returns whether this run makes the change, or would make it. */
   boolean includes(Change change) {
     return mode != Mode.APPLY || !change.isRemoval();
@@ -81,6 +93,22 @@ final class Plan {
     if (mode != Mode.SHOW && !state.mayOnCluster(operation)) {
       change.reject("the change requires %s on the cluster".formatted(operation));
     }
+  }
+
+  /** Like {@link #requireOnCluster}, for a change that an owner may make in its team. */
+  void requireToManage(Change change, Function<OwnedTeam, Optional<String>> obstacleForOwner)
+      throws ExecutionException, InterruptedException {
+    if (state.owned().isEmpty()) {
+      requireOnCluster(change, AclOperation.ALTER);
+    } else if (mode != Mode.SHOW) {
+      state.owned().flatMap(obstacleForOwner).ifPresent(change::reject);
+    }
+  }
+
+  /** Calls {@link #requireToManage} for the password or the role of a principal. */
+  void requireToManageUser(Change change, String principal)
+      throws ExecutionException, InterruptedException {
+    requireToManage(change, it -> Optional.ofNullable(it.obstacles().get(principal)));
   }
 
   /** Like {@link #requireOnCluster}, but for a topic or group. {@link #validate} checks it. */
@@ -98,8 +126,8 @@ final class Plan {
           if (hidden.contains(prefix)) {
             problems.add(
                 at.error(
-                    "the user may not describe all %s that start with %s, so they cannot be compared; grant DESCRIBE, or list the prefix under ignore"
-                        .formatted(section, prefix)));
+                    "the user may not describe all %s%s, so they cannot be compared; grant DESCRIBE, or list the prefix under ignore"
+                        .formatted(section, prefix.isEmpty() ? "" : " that start with " + prefix)));
           }
         });
   }
@@ -147,6 +175,7 @@ final class Plan {
     if (mode == Mode.APPLY_AND_PRUNE) {
       all.addAll(removals);
     }
+    all.addAll(lastSteps);
     var pending = new HashMap<Change, Integer>();
     all.forEach(step -> step.changes().forEach(it -> pending.merge(it, 1, Integer::sum)));
     var failed = new HashSet<Change>();

@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -88,6 +89,13 @@ final class QueueSection {
           queue.required("topics").items().forEach(it -> topics.add(it.text()));
           declared.put(name, new Declared(queue.at(), topics, settings));
         });
+  }
+
+  /** Passes on the dead-letter topics that the files name themselves. */
+  void forEachDeadLetterTopic(BiConsumer<String, Location> action) {
+    declared.values().stream()
+        .filter(it -> !it.settings().getOrDefault(DEAD_LETTERS, "").isEmpty())
+        .forEach(it -> action.accept(it.settings().getOrDefault(DEAD_LETTERS, ""), it.at()));
   }
 
   /** Fills in the defaults, and declares the dead-letter topics. */

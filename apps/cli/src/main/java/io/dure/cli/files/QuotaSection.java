@@ -17,13 +17,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterClientQuotasOptions;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
-import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.jspecify.annotations.Nullable;
 
 /** The section {@code quotas}, together with the limits in the section {@code users}. */
@@ -73,13 +73,17 @@ final class QuotaSection {
     }
   }
 
+  void forEachDeclared(BiConsumer<ClientQuotaEntity, Location> action) {
+    declared.forEach((entity, it) -> action.accept(entity, it.at()));
+  }
+
   void compare(Plan plan) throws ExecutionException, InterruptedException {
     Map<String, Location> ownUsers = plan.ownership.users();
     if (declared.isEmpty() && ownUsers.isEmpty() && plan.ownership.prefixes("quotas").isEmpty()) {
       return;
     }
     Admin admin = plan.state.admin;
-    Map<ClientQuotaEntity, Map<String, Double>> actual = read(admin);
+    Map<ClientQuotaEntity, Map<String, Double>> actual = plan.state.quotas();
     Function<Boolean, Step.Sender<ClientQuotaAlteration>> sender =
         only ->
             batch -> {
@@ -133,11 +137,6 @@ final class QuotaSection {
     return entity.entries().containsKey(ClientQuotaEntity.USER)
         ? user(entity)
         : Objects.requireNonNullElse(entity.entries().get(ClientQuotaEntity.CLIENT_ID), "");
-  }
-
-  static Map<ClientQuotaEntity, Map<String, Double>> read(Admin admin)
-      throws ExecutionException, InterruptedException {
-    return new HashMap<>(admin.describeClientQuotas(ClientQuotaFilter.all()).entities().get());
   }
 
   static Map<String, String> fields(Map<String, Double> limits) {

@@ -25,8 +25,9 @@ import java.util.stream.Stream;
  * The documents of all files, with the overrides of one profile.
  *
  * @param profiles the names of all profiles in the files
+ * @param roots for each file, the file or directory that the user has named
  */
-record ResourceFiles(List<Yaml> documents, NavigableSet<String> profiles) {
+record ResourceFiles(List<Yaml> documents, NavigableSet<String> profiles, Map<Path, Path> roots) {
   private static final List<String> KEYS =
       List.of(
           "team",
@@ -43,12 +44,13 @@ record ResourceFiles(List<Yaml> documents, NavigableSet<String> profiles) {
   /** Reads files, and the YAML files below directories except hidden ones. */
   static ResourceFiles read(List<Path> paths, Optional<String> profile) throws IOException {
     var files = new LinkedHashMap<Path, Path>();
+    var result = new ResourceFiles(new ArrayList<>(), new TreeSet<>(), new HashMap<>());
     for (Path path : paths) {
       for (Path file : Files.isDirectory(path) ? below(path) : List.of(path)) {
         files.putIfAbsent(Files.isRegularFile(file) ? file.toRealPath() : file, file);
+        result.roots.putIfAbsent(file, path);
       }
     }
-    var result = new ResourceFiles(new ArrayList<>(), new TreeSet<>());
     var problems = new Problems();
     for (Path file : files.values()) {
       problems.attempt(() -> {
@@ -101,6 +103,22 @@ record ResourceFiles(List<Yaml> documents, NavigableSet<String> profiles) {
     overrides.values().forEach(it -> it.entries(KEYS));
     profiles.addAll(overrides.keySet());
     documents.add(profile.map(overrides::get).map(result::with).orElse(result));
+  }
+
+  ResourceFiles only(Yaml document) {
+    return new ResourceFiles(List.of(document), profiles, roots);
+  }
+
+  /** Returns the names in a file's path from its root on, and its own without the extension. */
+  List<String> namesOf(Path file) {
+    Path root = roots.getOrDefault(file, file).toAbsolutePath().normalize();
+    Path absolute = file.toAbsolutePath().normalize();
+    var names = new ArrayList<String>();
+    absolute
+        .subpath(Math.max(0, root.getNameCount() - 1), absolute.getNameCount())
+        .forEach(it -> names.add(it.toString()));
+    names.add(names.removeLast().replaceFirst("(?i)\\.ya?ml$", ""));
+    return names;
   }
 
   /** Returns the documents that have a section. A section without a value counts as absent. */

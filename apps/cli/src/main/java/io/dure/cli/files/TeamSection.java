@@ -3,6 +3,7 @@ package io.dure.cli.files;
 import static io.dure.text.Json.object;
 
 import io.dure.admin.TeamClient;
+import io.dure.cli.client.AclSyntax;
 import io.dure.cli.files.Change.Action;
 import io.dure.cli.security.TeamCommand;
 import io.dure.metadata.team.Team;
@@ -129,6 +130,31 @@ final class TeamSection {
         if (report != null) {
           TeamCommand.storageLoss(report, wanted).ifPresent(change::loses);
         }
+      }
+    }
+    removeOthers(plan, client);
+  }
+
+  /** Only files that describe the whole cluster cover the teams that they lack. */
+  private void removeOthers(Plan plan, TeamClient client)
+      throws ExecutionException, InterruptedException {
+    Step<Step.Task> removals = plan.removal(Step.oneByOne());
+    for (TeamReport report : before.values()) {
+      Team team = report.team();
+      Optional<Location> at =
+          plan.ownership
+              .wholeCluster()
+              .filter(_ ->
+                  !documents.containsKey(team.name()) && !plan.ownership.isIgnored(team.prefix()));
+      if (at.isPresent()) {
+        Change change = plan.add(Action.REMOVE, "team", team.name(), at.get());
+        plan.requireOnCluster(change, AclOperation.ALTER);
+        report.members().stream()
+            .filter(it -> plan.ownership.isIgnored(AclSyntax.user(it.principal())))
+            .forEach(it ->
+                change.reject(
+                    "its member %s is ignored".formatted(AclSyntax.user(it.principal()))));
+        removals.add(change, () -> client.change(new TeamChange.Delete(team.name())));
       }
     }
   }

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,7 +27,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.acl.AclOperation;
 
 /**
  * The section {@code users}: those that have a password, with the keys of {@code dure user create}.
@@ -39,6 +39,8 @@ final class UserSection {
   private final Map<String, Declared> declared = new TreeMap<>();
 
   final Map<String, Change> removed = new HashMap<>();
+
+  private final Set<String> created = new HashSet<>();
 
   UserSection(ResourceFiles files, AclSection acls, QuotaSection quotas, Problems problems) {
     List<String> keys = new ArrayList<>(List.of(PASSWORD_FILE, "role", "admin"));
@@ -66,6 +68,11 @@ final class UserSection {
     declared.forEach((name, user) -> ownership.claimUser(AclSyntax.USER_TYPE + name, user.at()));
   }
 
+  /** Returns whether the plan gives this user a password. */
+  boolean isNew(String name) {
+    return created.contains(name);
+  }
+
   /**
    * @param directory the directory for the client files of new users
    */
@@ -76,7 +83,7 @@ final class UserSection {
     }
     var users = new ScramUsers(plan.state.admin);
     var creator = new NewUser.Creator(plan.state.cluster, plan.state.admin);
-    Map<String, List<String>> actual = users.all();
+    Map<String, List<String>> actual = plan.state.users();
     Step<Step.Task> creations = plan.step(Step.oneByOne());
     for (var each : declared.entrySet()) {
       Location at = each.getValue().at();
@@ -90,6 +97,14 @@ final class UserSection {
                 change.fields.add(
                     new Change.Field("files", Optional.empty(), Optional.of(it.toString()))));
         validate(plan, creator, user, mechanisms, change);
+        String principal = AclSyntax.USER_TYPE + user.name();
+        plan.requireToManage(
+            change,
+            it ->
+                members.isDeclared(principal)
+                    ? Optional.ofNullable(it.obstacles().get(principal))
+                    : Optional.of("a user that an owner creates needs a role"));
+        created.add(user.name());
         creations.add(change, () -> plan.clientFiles.addAll(creator.create(user)));
       }
     }
@@ -108,20 +123,46 @@ final class UserSection {
       if (at.isEmpty() || declared.containsKey(name) || members.isDeclared(principal)) {
         continue;
       }
-      if (keeping.contains(principal)) {
+      if (keeping.contains(principal) || isOutOfReach(plan, principal)) {
         plan.warnings.add(
             "user %s is not in the files, but keeps its password and its other ACLs; to remove them, run %s"
                 .formatted(name, plan.state.cluster.command("user delete " + name)));
       } else {
         plan.ownership.claimUser(principal, at.get());
         Change change = plan.add(Action.REMOVE, "user", name, at.get());
-        if (plan.state.cluster.settings().loginName().equals(Optional.of(name))) {
+        if (plan.state.isSelf(principal)) {
           change.reject("this command is authenticated as that user");
         }
-        plan.requireOnCluster(change, AclOperation.ALTER);
+        plan.requireToManage(
+            change,
+            _ ->
+                members.removed.containsKey(principal)
+                    ? Optional.empty()
+                    : Optional.of("an owner can delete only members of its team"));
         deletions.add(change, () -> users.delete(name, actual.getOrDefault(name, List.of())));
         removed.put(name, change);
       }
+    }
+  }
+
+  /** Returns whether an owner's plan concerns a member that has permissions outside its team. */
+  private static boolean isOutOfReach(Plan plan, String principal) {
+    return plan.state.owned().filter(it -> it.obstacles().containsKey(principal)).isPresent();
+  }
+
+  /** Rejects each removal of a member that would leave an owner with a user outside its team. */
+  void checkRemovals(Plan plan, MemberSection members)
+      throws ExecutionException, InterruptedException {
+    for (var each : members.removed.entrySet()) {
+      String name = AclSyntax.user(each.getKey());
+      plan.requireToManage(
+          each.getValue(),
+          it ->
+              it.mechanisms().containsKey(name)
+                      && !removed.containsKey(name)
+                      && !isOutOfReach(plan, each.getKey())
+                  ? Optional.of("an owner must delete this user too, with all its ACLs")
+                  : Optional.empty());
     }
   }
 
@@ -132,7 +173,6 @@ final class UserSection {
       user.validateName();
       // A plan runs where the secrets are not available.
       if (plan.mode != Plan.Mode.SHOW) {
-        plan.requireOnCluster(change, AclOperation.ALTER);
         user.validateSecrets(mechanisms);
         creator.validate(user);
       }
@@ -146,7 +186,7 @@ final class UserSection {
    */
   static void export(ClusterState state, List<TeamReport> teams, Export export)
       throws ExecutionException, InterruptedException {
-    Set<String> names = new ScramUsers(state.admin).all().keySet();
+    Set<String> names = state.users().keySet();
     var acls = new LinkedHashSet<>(state.acls());
     var roles = new HashMap<String, String>();
     for (TeamReport team : teams) {
@@ -160,7 +200,7 @@ final class UserSection {
     }
     Map<String, List<Acl>> byPrincipal =
         acls.stream().collect(Collectors.groupingBy(Acl::principal));
-    var quotas = QuotaSection.read(state.admin);
+    var quotas = state.quotas();
     export.open("users", Set.of());
     for (String name : names) {
       String owner = export.ownerOfUser(name);

@@ -105,7 +105,7 @@ class ResourceFilesTest {
           acls:|  - {user: a, allow: read} => 2: an ACL needs allow or deny, and a resource
           quotas:|  - {produce: 1MB} => 2: a quota needs a user
           team:|  name: a|  require: [replicas] => 3: 'replicas' is not a rule
-          prefixes: ['*'] => 1: a prefix needs one or more letters
+          prefixes: ['**'] => 1: a prefix needs one or more letters
           schemas:|  s: missing.avsc => 2: cannot read
           profiles:|  dev: {topicz: {}} => 2: unknown key topicz
           ` # nothing` => 1: the file declares nothing

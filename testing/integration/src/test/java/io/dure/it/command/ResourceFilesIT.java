@@ -65,7 +65,7 @@ class ResourceFilesIT {
   }
 
   private Result withFile(String user, String line, String yaml) throws Exception {
-    Path file = Files.writeString(directory.resolve("pay.yaml"), yaml);
+    Path file = Files.writeString(directory.resolve("all.yaml"), yaml);
     Result result =
         run(user, line + " " + file + (line.startsWith("apply") ? " --files " + directory : ""));
     System.out.println("$ " + line + "\n" + result.out() + result.errors());
@@ -135,19 +135,16 @@ class ResourceFilesIT {
   }
 
   @Test
-  void declaredUserCoversItsAclsAndQuotasOutsideTeams() throws Exception {
-    apply(
-        "",
-        PAY.replace("{role: owner}", "{role: owner, admin: true}")
-            .replace("ci: {}", "ci: {consume: 9MB}"));
+  void onlyADocumentWithoutATeamCoversTheAclsOfItsUsersOutsideTeams() throws Exception {
+    apply("", PAY.replace("ci: {}", "ci: {consume: 9MB, read: legacy}"));
     succeed("admin", "team create web");
     succeed("admin", "topic create web.a");
     succeed("admin", "team share web pay-api --read web.a");
-    succeed("admin", "acl add pay-api read topic *");
-    succeed("admin", "acl add CN=batch write topic legacy");
+    succeed("admin", "acl add pay-ops read topic *");
+    succeed("admin", "acl add CN=batch write topic old");
     assertThat(reject("ci", "plan --check", PAY))
-        .contains("- acl pay-ops", "- acl pay-api", "- acl CN=batch", "- quota user ci")
-        .doesNotContain("web.a");
+        .contains("- acl ci", "- quota user ci")
+        .doesNotContain("web.a", "pay-ops", "CN=batch");
     for (String options : List.of("", " --team pay", " --prefix pay-")) {
       assertExportChangesNothing(options);
     }
@@ -156,12 +153,12 @@ class ResourceFilesIT {
 
     apply(" --prune --allow-loss", PAY);
     assertSuccess(withFile("ci", "plan --check", PAY));
-    assertThat(succeed("admin", "acl list")).contains("web.a").doesNotContain("legacy");
+    assertThat(succeed("admin", "acl list")).contains("web.a", "old").doesNotContain("legacy");
     Result export = assertSuccess(run("pay-api", "export"));
     assertThat(export.out()).contains("pay.payments").doesNotContain("web.a");
     assertThat(export.errors()).contains("omits resource web.a");
     assertThat(export.out()).doesNotContain("--- {}");
-    assertThat(reject("pay-ops", "plan", PAY)).contains("pay.yaml:7: users, members");
+    assertThat(reject("pay-ops", "plan", PAY)).contains("all.yaml:7: users, members");
     assertThat(apply("", "team: {name: pay}")).isEqualTo("no changes\n");
     assertThat(apply("", "team: {name: pay, require: []}")).contains("storage 1GiB -> (not set)");
     assertExportChangesNothing(" --team pay");
@@ -187,13 +184,13 @@ class ResourceFilesIT {
   void anyErrorPreventsAllChanges() throws Exception {
     // The first two break a team that does not exist yet.
     assertThat(reject("admin", "apply", PAY.replace("retention.ms: 30d", "retention.ms: 31d")))
-        .contains("pay.yaml:3: topic pay.payments: Team 'pay' requires");
+        .contains("all.yaml:3: topic pay.payments: Team 'pay' requires");
     assertThat(
             reject(
                 "admin",
                 "apply",
                 PAY.replace("<=30d", "<=1d").replace("partitions: 2", "partitions: 9")))
-        .contains("pay.yaml:4: topic pay.jobs: Team 'pay' requires", "exceed its limit of 8");
+        .contains("all.yaml:4: topic pay.jobs: Team 'pay' requires", "exceed its limit of 8");
     assertThat(
             reject(
                 "admin",
@@ -202,12 +199,12 @@ class ResourceFilesIT {
                     .replace("1s", "1d")
                     .replace("file: password", "file: missing")))
         .contains(
-            "pay.yaml:4: topic pay.jobs", "pay.yaml:6: queue pay.mail", "pay.yaml:8: user pay-api");
+            "all.yaml:4: topic pay.jobs", "all.yaml:6: queue pay.mail", "all.yaml:8: user pay-api");
     apply("", PAY);
     assertThat(reject("admin", "apply", PAY.replace("partitions: 2", "partitions: 1")))
         .contains("partitions cannot be removed");
     assertThat(reject("pay-ops", "apply", "team: pay\ntopics: {pay.new: {}, web.new: {}}"))
-        .contains("pay.yaml:2: topic web.new");
+        .contains("all.yaml:2: web.new does not start with the prefix pay.");
     // The controller would reject the topic under the present rule.
     apply("", PAY.replace("30d", "60d"));
   }
@@ -290,7 +287,7 @@ class ResourceFilesIT {
                 "members:", "schemas: {pay.z: {file: money.avsc, compatibility: none}}\nmembers:");
     Files.writeString(directory.resolve("money.avsc"), record.formatted("Money", "int"));
     Files.writeString(directory.resolve("payment.avsc"), record.formatted("Payment", "Mony"));
-    assertThat(reject("admin", "apply", yaml)).contains("pay.yaml:3: schema pay.payments-value");
+    assertThat(reject("admin", "apply", yaml)).contains("all.yaml:3: schema pay.payments-value");
     Files.writeString(directory.resolve("payment.avsc"), record.formatted("Payment", "Money"));
     assertThat(apply("", yaml)).contains("+ schema pay.z", "+ schema pay.payments-value");
     assertSuccess(withFile("ci", "plan --check", yaml));
