@@ -76,6 +76,9 @@ final class Declarations {
       users.compare(plan, members, acls, clientFiles);
       users.checkRemovals(plan, members);
       confinement.checkUsers(acls, users);
+      if (clientFiles.isPresent() && state.owned().isEmpty()) {
+        confinement.checkPasswordFiles(users);
+      }
       quotas.compare(plan);
     } catch (ExecutionException e) {
       if (!(e.getCause() instanceof ClusterAuthorizationException) || access.isEmpty()) {

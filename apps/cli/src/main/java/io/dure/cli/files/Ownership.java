@@ -54,7 +54,7 @@ final class Ownership {
             claim(document, prefix.parse(Ownership::prefix), prefix.at());
           }
         }
-        if (document.get("team").isEmpty()) {
+        if (TeamSection.nameOf(document).isEmpty()) {
           document
               .get("users")
               .ifPresent(it ->

@@ -5,6 +5,7 @@ import io.dure.cli.security.AuthorizerSettings;
 import io.dure.metadata.team.Team;
 import io.dure.rpc.TeamReport;
 import io.dure.security.Acl;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -150,6 +151,34 @@ record TeamConfinement(ResourceFiles files, Plan plan, TeamSection teams) {
       entries(document, "members")
           .forEach(
               (name, it) -> checkUser(team, AclSyntax.principal(name), false, holders, it.at()));
+    }
+  }
+
+  /**
+   * Checks that no document reads another's secret as the password of a new user, whose client
+   * files would reveal it.
+   */
+  void checkPasswordFiles(UserSection users) {
+    for (Yaml document : files.with("team")) {
+      Team team = teamNamed(TeamSection.nameOf(document).orElseThrow());
+      entries(document, "users")
+          .forEach((name, user) ->
+              user.get(UserSection.PASSWORD_FILE)
+                  .filter(_ -> users.isNew(name))
+                  .filter(it -> !hasNameOf(team, AclSyntax.USER_TYPE + realName(it.path())))
+                  .ifPresent(it ->
+                      report(
+                          it.at(),
+                          "with --files, the password files of team %s need names such as %s-NAME, also behind a link"
+                              .formatted(team.name(), team.userStem()))));
+    }
+  }
+
+  private static String realName(Path file) {
+    try {
+      return String.valueOf(file.toRealPath().getFileName());
+    } catch (IOException _) {
+      return String.valueOf(file.getFileName()); // reading it reports the cause
     }
   }
 

@@ -65,6 +65,7 @@ final class TeamSection {
   static Optional<String> nameOf(Yaml document) {
     return document
         .get("team")
+        .filter(it -> !it.isNothing())
         .map(it -> (it.value() instanceof Yaml.Entries ? it.required("name") : it).text());
   }
 

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * The section {@code users}: those that have a password, with the keys of {@code dure user create}.
  */
 final class UserSection {
-  private static final String PASSWORD_FILE = "password-file";
+  static final String PASSWORD_FILE = "password-file";
 
   private record Declared(Location at, Optional<Path> passwordFile) {}
 

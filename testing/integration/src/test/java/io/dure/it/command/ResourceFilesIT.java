@@ -27,7 +27,7 @@ class ResourceFilesIT {
       queues:
         pay.mail: {topics: [pay.jobs], retry-delay: 1s, ordering: key, start: 1h}
       users:
-        pay-api: {role: writer, produce: 5MB, password-file: password}
+        pay-api: {role: writer, produce: 5MB, password-file: pay-password}
         pay-ops: {role: owner}
       members: {CN=batch: reader}
       acls:
@@ -48,7 +48,7 @@ class ResourceFilesIT {
   @BeforeEach
   void start() throws Exception {
     cluster = SecureFork.start(1, directory, "-c", "offsets.topic.num.partitions=1");
-    Files.writeString(directory.resolve("password"), "\ufeffsecret-of-pay\r\n");
+    Files.writeString(directory.resolve("pay-password"), "\ufeffsecret-of-pay\r\n");
   }
 
   @AfterEach
@@ -197,7 +197,7 @@ class ResourceFilesIT {
                 "apply",
                 PAY.replace("replicas: 1", "replicas: 3")
                     .replace("1s", "1d")
-                    .replace("file: password", "file: missing")))
+                    .replace("file: pay-password", "file: pay-missing")))
         .contains(
             "all.yaml:4: topic pay.jobs", "all.yaml:6: queue pay.mail", "all.yaml:8: user pay-api");
     apply("", PAY);

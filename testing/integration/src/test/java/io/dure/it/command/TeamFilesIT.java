@@ -107,9 +107,22 @@ class TeamFilesIT {
             "more.yaml:1: the path of this file names team pay");
 
     succeed("admin", "acl add CN=root all topic *");
-    write("data.yaml", "team: data\nusers:\n  CN=root: {}\nmembers:\n  deploy: reader");
+    Files.createSymbolicLink(directory.resolve("teams/data-link"), cluster.client("admin"));
+    write(
+        "data.yaml",
+        """
+        team: data
+        users:
+          CN=root: {}
+          data-spy: {password-file: data-link}
+        members:
+          deploy: reader
+        """);
     assertThat(reject("admin", "apply TEAMS/data.yaml --files DIR"))
-        .contains("data.yaml:3: CN=root has a permission outside", "data.yaml:5: deploy has");
+        .contains(
+            "data.yaml:3: CN=root has a permission outside",
+            "data.yaml:4: with --files",
+            "data.yaml:6: deploy has");
   }
 
   @Test
