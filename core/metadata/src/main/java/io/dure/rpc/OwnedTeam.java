@@ -1,10 +1,10 @@
 package io.dure.rpc;
 
-import io.dure.metadata.QuotasImage;
 import io.dure.metadata.team.Team;
 import io.dure.security.Acl;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The part of a cluster's security that an owner sees. The users of its team are the members and
@@ -19,5 +19,11 @@ public record OwnedTeam(
     Team team,
     List<Acl> acls,
     Map<String, List<String>> mechanisms,
-    List<QuotasImage.Quotas> quotas,
-    Map<String, String> obstacles) {}
+    List<Quota> quotas,
+    Map<String, String> obstacles) {
+  /**
+   * @param entity the names by Kafka's entity types; an empty one stands for the default
+   * @param limits by Kafka's keys
+   */
+  public record Quota(Map<String, Optional<String>> entity, Map<String, Double> limits) {}
+}

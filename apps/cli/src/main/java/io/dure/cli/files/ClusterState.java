@@ -11,7 +11,6 @@ import io.dure.cli.security.AclBindings;
 import io.dure.cli.security.AclView;
 import io.dure.cli.security.ScramUsers;
 import io.dure.config.TopicKeys;
-import io.dure.metadata.QuotasImage;
 import io.dure.metadata.team.TeamChange;
 import io.dure.rpc.OwnedTeam;
 import io.dure.security.Acl;
@@ -131,12 +130,10 @@ final class ClusterState {
       return new HashMap<>(admin.describeClientQuotas(ClientQuotaFilter.all()).entities().get());
     }
     var quotas = new HashMap<ClientQuotaEntity, Map<String, Double>>();
-    for (QuotasImage.Quotas each : owned.get().quotas()) {
+    for (OwnedTeam.Quota each : owned.get().quotas()) {
       var entity = new HashMap<String, @Nullable String>();
-      each.entity()
-          .parts()
-          .forEach(it -> entity.put(it.kind().kafkaName(), it.name().orElse(null)));
-      quotas.put(new ClientQuotaEntity(entity), each.values());
+      each.entity().forEach((type, name) -> entity.put(type, name.orElse(null)));
+      quotas.put(new ClientQuotaEntity(entity), each.limits());
     }
     return quotas;
   }

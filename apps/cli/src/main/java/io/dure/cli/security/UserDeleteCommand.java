@@ -10,7 +10,6 @@ import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.config.QuotaTarget;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
-import io.dure.metadata.QuotaEntity;
 import io.dure.metadata.team.Team;
 import io.dure.metadata.team.TeamChange;
 import io.dure.metadata.team.TeamMember;
@@ -110,8 +109,8 @@ final class UserDeleteCommand implements Callable<Integer> {
   private List<ClientQuotaAlteration> removableQuotas(Admin admin, String name)
       throws ExecutionException, InterruptedException {
     if (owned.isPresent()) {
-      var user = new QuotaEntity.Part(QuotaEntity.Kind.USER, Optional.of(name));
-      if (owned.get().quotas().stream().anyMatch(it -> it.entity().parts().contains(user))) {
+      if (owned.get().quotas().stream()
+          .anyMatch(it -> Optional.of(name).equals(it.entity().get(ClientQuotaEntity.USER)))) {
         warnings.add(
             "the quotas of %s stay for the next user of that name; an administrator can remove them"
                 .formatted(name));

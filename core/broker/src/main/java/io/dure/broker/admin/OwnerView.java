@@ -2,6 +2,7 @@ package io.dure.broker.admin;
 
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.QuotaEntity;
+import io.dure.metadata.QuotasImage;
 import io.dure.metadata.team.Team;
 import io.dure.metadata.team.TeamMember;
 import io.dure.metadata.team.TeamOwner;
@@ -11,6 +12,7 @@ import io.dure.security.ScramMechanism;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -39,8 +41,17 @@ record OwnerView(TeamOwner owner) {
         owner.team(),
         acls,
         mechanisms,
-        image.quotas().all().stream().filter(it -> isOfTeam(it.entity())).toList(),
+        image.quotas().all().stream()
+            .filter(it -> isOfTeam(it.entity()))
+            .map(OwnerView::quota)
+            .toList(),
         obstacles);
+  }
+
+  private static OwnedTeam.Quota quota(QuotasImage.Quotas quotas) {
+    Map<String, Optional<String>> entity = new TreeMap<>();
+    quotas.entity().parts().forEach(it -> entity.put(it.kind().kafkaName(), it.name()));
+    return new OwnedTeam.Quota(entity, quotas.values());
   }
 
   private boolean isUserOfTeam(String user) {
