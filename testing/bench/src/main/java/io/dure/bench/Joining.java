@@ -31,7 +31,6 @@ final class Joining implements Callable<Integer> {
   private static final int RECORD_PARTITIONS = 12;
   private static final int NODES = 3;
   private static final int TOPICS_PER_REQUEST = 1_000;
-  private static final int MAX_WRITE_SECONDS = 3_600;
 
   @Option(
       names = "--systems",
@@ -116,8 +115,7 @@ final class Joining implements Callable<Integer> {
         clients.configureTopic(
             RECORDS, Map.of("remote.storage.enable", "true", "local.retention.ms", "86400000"));
       }
-      new EncodedLoads(clients, cluster.pids())
-          .produce(RECORDS, MAX_WRITE_SECONDS, (long) mib << 20, false);
+      var _ = new Backlog(clients, RECORDS, RECORD_PARTITIONS, mib);
       if (isTiered) {
         DureCommand.run(cluster, "backup", "create");
       }
