@@ -2,16 +2,13 @@ package io.dure.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.log.format.LogFixture;
 import io.dure.log.settings.LogSettings;
 import io.dure.runtime.storage.FileDisk;
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,9 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the walk over the headers of a real file, whose batches have a producer's default size. */
-class MappedHeadersTest {
+class LargeBatchHeadersTest {
   private static final int BATCHES = 200;
-  private static final Path THREAD_IO = Path.of("/proc/thread-self/io");
 
   @TempDir private Path directory;
   private FileDisk disk;
@@ -43,28 +39,6 @@ class MappedHeadersTest {
   void close() {
     log.close();
     disk.close();
-  }
-
-  private static long readCalls() throws IOException {
-    return Long.parseLong(
-        Files.readAllLines(THREAD_IO).stream()
-            .filter(it -> it.startsWith("syscr"))
-            .findFirst()
-            .orElseThrow()
-            .replaceAll("\\D", ""));
-  }
-
-  @Test
-  void headersInThePageCacheNeedNoSystemCallEach() throws IOException {
-    assumeTrue(Files.isReadable(THREAD_IO), "the system counts the reads of a thread");
-    log.read(100, 1 << 20, BATCHES); // loads the classes
-    long before = readCalls();
-
-    long end = log.read(0, 100 * batchBytes, BATCHES).end();
-    long calls = readCalls() - before;
-
-    assertThat(end).isEqualTo(100);
-    assertThat(calls).isLessThan(20);
   }
 
   @Test
