@@ -67,8 +67,11 @@ class TelemetryIT {
               consumer.poll(Duration.ofMillis(200));
               shown.putAll(shown(cluster, 2));
               return hasMetrics(
-                      shown.getOrDefault("it-writer", ""), "produceMs", "writtenPerSecond")
-                  && hasMetrics(shown.getOrDefault("it-reader", ""), "fetchMs", "readPerSecond");
+                      shown.getOrDefault("it-writer", ""),
+                      "produceMs",
+                      "requestsPerSecond",
+                      "writtenPerSecond")
+                  && hasMetrics(shown.getOrDefault("it-reader", ""), "readPerSecond");
             });
 
         String writer = shown.get("it-writer");
@@ -78,14 +81,11 @@ class TelemetryIT {
             .contains("\"instance\":\"" + producer.clientInstanceId(WAIT) + "\"")
             .doesNotContain("fetchMs", "readPerSecond");
         assertThat(number(writer, "silentMs")).isBetween(0.0, 1_500.0);
-        assertThat(number(writer, "produceMs")).isPositive();
-        assertThat(number(writer, "requestsPerSecond")).isPositive();
-        assertThat(number(writer, "writtenPerSecond")).isPositive();
         String reader = shown.get("it-reader");
         assertThat(reader)
             .contains("\"labels\":{\"group_id\":\"readers\"")
             .contains("\"instance\":\"" + consumer.clientInstanceId(WAIT) + "\"");
-        assertThat(number(reader, "readPerSecond")).isPositive();
+        assertThat(number(reader, "fetchMs")).isNotNegative();
 
         // No subscription matches this client, so it pushes no metrics. Both consoles show the same
         // clients.
@@ -96,8 +96,10 @@ class TelemetryIT {
     }
   }
 
+  /** The first pushes may precede the first records, and then report zeros. */
   private static boolean hasMetrics(String client, String... figures) {
-    return Stream.of(figures).allMatch(figure -> client.contains("\"" + figure + "\":"));
+    return Stream.of(figures)
+        .allMatch(figure -> client.contains("\"" + figure + "\":") && number(client, figure) > 0);
   }
 
   private static double number(String client, String name) {
