@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that {@code dure doctor} reports the checkup of a broker whose console is disabled. */
+@Tag("soak")
 class CheckupIT {
   @TempDir Path directory;
 

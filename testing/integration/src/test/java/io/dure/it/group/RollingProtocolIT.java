@@ -33,6 +33,7 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests a rolling replacement of the ten members of a group, from the classic protocol to the
  * consumer protocol and back, while the group is consuming.
  */
+@Tag("soak")
 class RollingProtocolIT {
   private static final String TOPIC = "rolled";
   private static final String GROUP = "rolling";
