@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
@@ -245,15 +246,21 @@ class ChangedHeaderTest {
   }
 
   @Test
-  void repeatedLargeReadVerifiesAllHeadersAgain() {
-    log.setClock(() -> 0);
+  void repeatedLargeReadVerifiesNewBatchesImmediatelyAndAllOnceTheyAreCold() {
+    var nowMs = new AtomicLong();
+    log.setClock(nowMs::get);
     for (int i = 0; i < 400; i++) {
       log.appendAsLeader(batch(i), 1, 0);
     }
     log.read(0, 1 << 20, 300 * RECORDS);
     setBaseOffset(2, 72);
+    setBaseOffset(350, 72);
 
-    assertCorrupt(() -> log.read(0, 1 << 20, 300 * RECORDS));
+    nowMs.set(99);
+    assertThat(log.read(0, 1 << 20, 340 * RECORDS).sizeBytes()).isEqualTo(340 * BATCH_BYTES);
+    assertCorrupt(() -> log.read(0, 1 << 20, 400 * RECORDS));
+    nowMs.set(300);
+    assertCorrupt(() -> log.read(0, 1 << 20, 340 * RECORDS));
   }
 
   @Test
