@@ -2,6 +2,7 @@ package io.dure.cli.client;
 
 import io.dure.admin.Grant;
 import io.dure.cli.terminal.CommandException;
+import io.dure.metadata.team.Team;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.PatternType;
@@ -19,7 +20,7 @@ import java.util.stream.Collectors;
  */
 public final class AclSyntax {
   /** The prefix of a user principal. */
-  public static final String USER_TYPE = "User:";
+  public static final String USER_TYPE = Team.USER_TYPE;
 
   private static final String ALL = ResourcePattern.ANY_NAME;
 

@@ -18,9 +18,9 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /**
- * Keeps a document of a team within that team, so that whoever may edit it controls nothing else,
- * even if an administrator applies it. The name of its file or directory ties it to the team,
- * because its editor could remove the key that names it.
+ * Keeps a document of a team within that team, so that its editors control nothing else, even if an
+ * administrator applies it. The name of its file or directory ties it to the team, because its
+ * editor could remove the key that names it.
  */
 record TeamConfinement(ResourceFiles files, Plan plan, TeamSection teams) {
   private static final String ADVICE = "only a document without a team can declare it";

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides what an owner may do to the users of its team. Whoever sets a password has the user's
- * permissions, so an owner manages only users that have none outside the team.
+ * Decides what an owner may do to the users of its team. The sender of a new password gains the
+ * user's permissions, so an owner manages only users that have none outside the team.
  *
  * <p>Each method returns why the action is not allowed, or empty if it is.
  */

@@ -114,7 +114,7 @@ public final class ManyMovesSimulation {
       cluster.nodes.kill(victim);
     }
     runWriting(rng.between(0, MAX_OUTAGE_MS));
-    // A decommissioned broker that is empty and offline is unregistered, and would join anew.
+    // A decommissioned broker that is empty and offline is unregistered, and would join again.
     if (!victim.equals(FOURTH) || !cluster.client.controller().image().isLeaving(FOURTH)) {
       cluster.nodes.start(victim);
     }
