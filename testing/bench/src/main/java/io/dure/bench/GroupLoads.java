@@ -1,10 +1,12 @@
 package io.dure.bench;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -24,6 +26,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  *       sent, and catch up when the producer stops.
  *   <li>catching up from the disk: The groups read {@code --mib} of another topic, which has left
  *       all caches. The producer writes until they have finished.
+ *   <li>paced producer: The same with 20,000 records per second, and a topic that was written with
+ *       distinct keys.
  * </ul>
  *
  * <p>Except for the burst, the CPU time is divided by the sum of the bytes that the producer has
@@ -37,6 +41,10 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 record GroupLoads(Cluster cluster, String topic, int seconds) {
   private static final String BACKLOG = "old-records";
   private static final byte[] VALUE = Workloads.value(1_024);
+  private static final int PACED_PER_SECOND = 20_000;
+
+  /** The numbers of partitions that a group reads beside a paced producer. */
+  static final List<Integer> WIDTHS = List.of(12, 500);
 
   /** Writes a burst, and then lets two groups read it, one after the other. */
   Figures afterBurst() throws Exception {
@@ -84,32 +92,63 @@ record GroupLoads(Cluster cluster, String topic, int seconds) {
 
   /** Writes the topic of {@link #catchingUp}, unless it exists. */
   void fillBacklog(long bytes) throws Exception {
-    try (Admin admin = cluster.clients().admin()) {
-      if (admin.listTopics().names().get().contains(BACKLOG)) {
-        return;
+    if (!exists(BACKLOG)) {
+      new EncodedLoads(cluster.clients(), cluster.pids()).produce(BACKLOG, 3_600, bytes, false);
+      Caches.awaitExpiry(cluster);
+    }
+  }
+
+  /** Writes the topics of {@link #besidePacedProducer}, unless they exist. */
+  void fillKeyedBacklogs(long bytes) throws Exception {
+    if (exists(BACKLOG + WIDTHS.getLast())) {
+      return;
+    }
+    for (int partitions : WIDTHS) {
+      cluster.clients().createTopic(BACKLOG + partitions, partitions);
+      try (var producer = cluster.clients().producer(Map.of())) {
+        for (long i = 0; i < bytes / VALUE.length; i++) {
+          byte[] key = ByteBuffer.allocate(Long.BYTES).putLong(i).array();
+          var _ = producer.send(new ProducerRecord<>(BACKLOG + partitions, key, VALUE));
+        }
       }
     }
-    new EncodedLoads(cluster.clients(), cluster.pids()).produce(BACKLOG, 3_600, bytes, false);
     Caches.awaitExpiry(cluster);
+  }
+
+  private boolean exists(String name) throws Exception {
+    try (Admin admin = cluster.clients().admin()) {
+      return admin.listTopics().names().get().contains(name);
+    }
   }
 
   /** Lets groups read another topic from the disk. The producer writes until they have finished. */
   Figures catchingUp(int count) throws Exception {
+    return catchUp(BACKLOG, LoadTopic.PARTITIONS, count, Long.MAX_VALUE);
+  }
+
+  /** Like {@link #catchingUp}, for one group and one of the {@link #WIDTHS}. */
+  Figures besidePacedProducer(int partitions) throws Exception {
+    return catchUp(BACKLOG + partitions, partitions, 1, PACED_PER_SECOND);
+  }
+
+  private Figures catchUp(String source, int partitions, int count, long perSecond)
+      throws Exception {
     cluster.clients().createTopic(topic, LoadTopic.PARTITIONS);
     long backlog;
     try (Admin admin = cluster.clients().admin()) {
       backlog =
-          Backlog.ends(admin, BACKLOG, LoadTopic.PARTITIONS).values().stream()
+          Backlog.ends(admin, source, partitions).values().stream()
               .mapToLong(Long::longValue)
               .sum();
     }
     Caches.evictPages(cluster);
-    try (var groups = new Groups(this, BACKLOG, count)) {
+    try (var groups = new Groups(this, source, count)) {
       long diskBytes = ProcStat.diskReadBytes(cluster.pids());
       var meter = new CpuMeter(cluster.pids());
       groups.all.forEach(group -> group.endAt(backlog));
       groups.all.forEach(group -> group.start(0));
-      long records = produceUntil(() -> groups.all.stream().allMatch(ReadingGroup::hasEnded));
+      long records =
+          produceUntil(() -> groups.all.stream().allMatch(ReadingGroup::hasEnded), perSecond);
       groups.awaitEnd();
       return figures(records, backlog, count, meter.read(), diskBytes);
     }
@@ -130,15 +169,20 @@ record GroupLoads(Cluster cluster, String topic, int seconds) {
 
   private long produceFor(long ms) throws Exception {
     long untilNs = System.nanoTime() + (ms * 1_000_000);
-    return produceUntil(() -> System.nanoTime() >= untilNs);
+    return produceUntil(() -> System.nanoTime() >= untilNs, Long.MAX_VALUE);
   }
 
-  /** Writes at full speed, and returns the number of records. Throws if one fails. */
-  private long produceUntil(BooleanSupplier isOver) throws Exception {
+  /** Writes at most at this rate, and returns the number of records. Throws if one fails. */
+  private long produceUntil(BooleanSupplier isOver, long perSecond) throws Exception {
+    long startNs = System.nanoTime();
     var failure = new AtomicReference<Exception>();
     long records = 0;
     try (var producer = cluster.clients().producer(Map.of())) {
       for (; records % 100 != 0 || !isOver.getAsBoolean(); records++) {
+        if (records % 100 == 0) {
+          LockSupport.parkNanos(
+              startNs + (records * 1_000_000_000 / perSecond) - System.nanoTime());
+        }
         var _ =
             producer.send(
                 new ProducerRecord<>(topic, VALUE), (_, e) -> failure.compareAndSet(null, e));

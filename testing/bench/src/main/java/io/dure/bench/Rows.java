@@ -354,6 +354,15 @@ record Rows(
               each -> readers.apply(each).catchingUp(groups),
               delete));
     }
+    for (int partitions : GroupLoads.WIDTHS) {
+      rows.add(
+          new Row(
+              "readers",
+              "paced producer and 1 group reading " + partitions + " partitions from the disk",
+              each -> readers.apply(each).fillKeyedBacklogs((mib << 20) / each.replicas()),
+              each -> readers.apply(each).besidePacedProducer(partitions),
+              delete));
+    }
   }
 
   private void drain(List<Row> rows, String name, Map<String, Object> settings) {
