@@ -27,6 +27,7 @@
     <module>features/backup</module>
     <module>apps/tools</module>
     <module>apps/cli</module>
+    <module>apps/operations</module>
     <module>apps/console</module>
     <module>apps/server</module>
     <module>testing/simulator</module>

@@ -28,7 +28,7 @@
     </dependency>
     <dependency>
       <groupId>io.dure</groupId>
-      <artifactId>dure-tools</artifactId>
+      <artifactId>dure-operations</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

@@ -285,7 +285,7 @@ class ArchitectureTest {
     allowedDependencies.put("http", Set.of("base", "text", "config", "security", "metadata"));
     allowedDependencies.put("search", Set.of("text", "schema"));
     allowedDependencies.put(
-        "admin", Set.of("base", "text", "model", "security", "rpc", "metadata.team", "schema"));
+        "admin", Set.of("base", "text", "model", "security", "rpc", "metadata.team", "schema", "config"));
     allowedDependencies.put("client", Set.of("base", "text", "wire", "security"));
     allowedDependencies.put("pki", Set.of("text", "client"));
     allowedDependencies.put("config", Set.of("base", "text"));
@@ -295,8 +295,13 @@ class ArchitectureTest {
         "console",
         union(
             Set.of("base", "text", "model", "admin", "security", "metadata", "rpc", "doctor"),
-            Set.of("search", "http"),
+            Set.of("search", "http", "operations"),
             Set.of("schema", "config", "wire", "log.format", "client")));
+    allowedDependencies.put(
+        "operations",
+        union(
+            Set.of("base", "text", "model", "admin", "security", "metadata", "rpc", "doctor"),
+            Set.of("config", "wire")));
     // The CLI is an ordinary client. Brokers are started by the launcher, not by the CLI.
     allowedDependencies.put(
         "cli",
@@ -366,7 +371,7 @@ class ArchitectureTest {
   @Test
   void consoleReachesLogsOnlyThroughCountedCalls() {
     String console =
-        "io\\.dure\\.(console\\.|server\\.(console\\.|NodeConsole|NodeStatusReader)).*";
+        "io\\.dure\\.(console\\.|operations\\.|server\\.(console\\.|NodeConsole|NodeStatusReader)).*";
     String storage =
         "io\\.dure\\.(base\\.Disk|log\\.[A-Z].*|runtime\\.partition\\.(?!api\\.Partition(Metrics|s\\$)).*)";
     assertThat(
@@ -389,7 +394,7 @@ class ArchitectureTest {
   void consoleSendsNoRequestsThatAreReservedForNodes() {
     noClasses()
         .that()
-        .resideInAPackage("io.dure.console..")
+        .resideInAnyPackage("io.dure.console..", "io.dure.operations..")
         .should()
         .dependOnClassesThat()
         .haveNameMatching("io\\.dure\\.rpc\\.(Peer|Share|Mirror)Request.*")

@@ -1,5 +1,6 @@
 package io.dure.console;
 
+import io.dure.console.node.UserClients;
 import io.dure.admin.LagDiagnosis;
 import io.dure.base.Endpoint;
 import io.dure.console.access.UserPermissions;
@@ -8,12 +9,12 @@ import io.dure.console.api.ConsoleLinks;
 import io.dure.console.api.UserApis;
 import io.dure.console.metrics.HealthPages;
 import io.dure.console.metrics.MetricsPage;
-import io.dure.console.node.ClusterClient;
-import io.dure.console.node.Doctor;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.Doctor;
 import io.dure.console.node.Events;
-import io.dure.console.node.GroupLag;
+import io.dure.operations.GroupLag;
 import io.dure.console.node.History;
-import io.dure.console.node.LagProblems;
+import io.dure.operations.LagProblems;
 import io.dure.console.node.LocalNode;
 import io.dure.console.records.NodeRecords;
 import io.dure.console.records.RecordEditor;
@@ -45,7 +46,7 @@ public final class Console implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Console.class);
 
   private final LocalNode nodeView;
-  private final ClusterClient.Factory clients;
+  private final UserClients clients;
 
   private final Events events;
   private final History history;
@@ -55,7 +56,7 @@ public final class Console implements AutoCloseable {
   private final ConsoleRpcHandler consoleRpcHandler;
   private volatile Optional<HttpGateway> gateway = Optional.empty();
 
-  public Console(LocalNode nodeView, ClusterClient.Factory clients, NodeRecords records) {
+  public Console(LocalNode nodeView, UserClients clients, NodeRecords records) {
     this.nodeView = nodeView;
     this.clients = clients;
 
@@ -153,7 +154,7 @@ public final class Console implements AutoCloseable {
           try {
             new UserPermissions(query.user(), accounts).requireOnCluster(AclOperation.DESCRIBE);
           } catch (ClusterClient.Rejected e) {
-            return e.response();
+            return Api.response(e);
           }
           return metrics.handle(query);
         };

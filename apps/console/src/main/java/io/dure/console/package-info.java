@@ -3,7 +3,7 @@
  * /health} for service managers.
  *
  * <p>This package accesses the broker only through {@link io.dure.console.node.LocalNode} and
- * {@link io.dure.console.node.ClusterClient}, which the server implements. Requests run on virtual
+ * {@link io.dure.operations.ClusterClient}, which the server implements. Requests run on virtual
  * threads and may block; client produce and fetch requests do not pass through this package. The
  * entry point is {@link io.dure.console.Console}.
  */

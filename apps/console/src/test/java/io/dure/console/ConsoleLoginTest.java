@@ -3,7 +3,7 @@ package io.dure.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Endpoint;
-import io.dure.console.node.GroupReader;
+import io.dure.operations.GroupReader;
 import io.dure.http.ConsoleSettings;
 import io.dure.http.ConsoleSettings.Write;
 import io.dure.http.OriginCheck;

@@ -1,12 +1,12 @@
 package io.dure.console;
 
 import io.dure.base.NodeId;
-import io.dure.console.node.ClusterClient;
-import io.dure.console.node.ClusterClient.Rejected;
-import io.dure.console.node.ClusterReader;
-import io.dure.console.node.GroupReader.Committed;
-import io.dure.console.node.GroupReader.Group;
-import io.dure.console.node.GroupReader.Member;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.ClusterClient.Rejected;
+import io.dure.operations.ClusterReader;
+import io.dure.operations.GroupReader.Committed;
+import io.dure.operations.GroupReader.Group;
+import io.dure.operations.GroupReader.Member;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.DeadRecords;

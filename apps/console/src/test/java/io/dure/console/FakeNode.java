@@ -1,5 +1,6 @@
 package io.dure.console;
 
+import io.dure.console.node.UserClients;
 import io.dure.base.Endpoint;
 import io.dure.base.Incarnation;
 import io.dure.base.Latencies;
@@ -7,10 +8,10 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.config.TopicKeys;
-import io.dure.console.node.ClusterClient;
-import io.dure.console.node.GroupReader.Committed;
-import io.dure.console.node.GroupReader.Group;
-import io.dure.console.node.GroupReader.Member;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.GroupReader.Committed;
+import io.dure.operations.GroupReader.Group;
+import io.dure.operations.GroupReader.Member;
 import io.dure.console.node.History;
 import io.dure.console.node.LocalNode;
 import io.dure.console.node.NodeMetrics;
@@ -85,7 +86,7 @@ import java.util.function.Predicate;
 
 /** A fake node for console tests, with a manually built image and fixed responses. */
 public final class FakeNode
-    implements LocalNode, ClusterClient.Factory, NodeRecords, LocalRecordReader {
+    implements LocalNode, UserClients, NodeRecords, LocalRecordReader {
   public List<TeamReport> teams = List.of();
   public final MemoryBudget budget = new MemoryBudget(200 << 20);
   static final NodeId SELF = new NodeId(1);

@@ -12,7 +12,7 @@ import io.dure.config.ConfigException;
 import io.dure.config.NodeKeys;
 import io.dure.config.SecurityKeys;
 import io.dure.console.Console;
-import io.dure.console.node.NodeView;
+import io.dure.operations.NodeView;
 import io.dure.http.ConsoleSettings;
 import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;

@@ -4,7 +4,7 @@ import io.dure.broker.request.ResourcePermission;
 import io.dure.console.FakeNode;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.api.ApiClient;
-import io.dure.console.node.NodeView;
+import io.dure.operations.NodeView;
 import io.dure.http.login.Accounts;
 import io.dure.http.login.ConsoleUser;
 import io.dure.http.login.FakeAccounts;

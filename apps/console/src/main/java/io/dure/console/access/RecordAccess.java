@@ -1,7 +1,7 @@
 package io.dure.console.access;
 
-import io.dure.console.node.ClusterClient.Rejected;
-import io.dure.console.node.NodeView;
+import io.dure.operations.ClusterClient.Rejected;
+import io.dure.operations.NodeView;
 import io.dure.http.Page;
 import io.dure.http.Response;
 import io.dure.metadata.TopicOwner.Action;
@@ -36,7 +36,7 @@ public record RecordAccess(NodeView nodeView, UserPermissions permissions) {
     }
     long waitMs = count(0);
     if (waitMs > 0) {
-      throw Rejected.throttled(permissions.user(), "consumer_byte_rate", waitMs);
+      throw Rejected.throttled(permissions.user().kafkaPrincipal(), "consumer_byte_rate", waitMs);
     }
   }
 

@@ -1,6 +1,6 @@
 package io.dure.console.access;
 
-import io.dure.console.node.ClusterClient.Rejected;
+import io.dure.operations.ClusterClient.Rejected;
 import io.dure.http.login.Accounts;
 import io.dure.http.login.ConsoleUser;
 import io.dure.metadata.Access;

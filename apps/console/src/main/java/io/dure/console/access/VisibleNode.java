@@ -2,7 +2,7 @@ package io.dure.console.access;
 
 import io.dure.base.Identity;
 import io.dure.base.NodeId;
-import io.dure.console.node.NodeView;
+import io.dure.operations.NodeView;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.TeamReport;

@@ -2,12 +2,12 @@ package io.dure.console.api;
 
 import io.dure.console.access.UserPermissions;
 import io.dure.console.access.VisibleNode;
-import io.dure.console.node.ClusterClient;
-import io.dure.console.node.ClusterReader;
-import io.dure.console.node.Doctor;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.ClusterReader;
+import io.dure.operations.Doctor;
 import io.dure.console.node.Events;
-import io.dure.console.node.GroupLag;
-import io.dure.console.node.NodeView;
+import io.dure.operations.GroupLag;
+import io.dure.operations.NodeView;
 import io.dure.console.records.RecordEditor;
 import io.dure.http.Page;
 import io.dure.http.Query;
@@ -68,7 +68,15 @@ public final class Api implements Page {
           ? read.handle(expectations.verify(query))
           : Response.rejected(404, query.method() + " " + query.path() + " is not supported");
     } catch (ClusterClient.Rejected e) {
-      return e.response();
+      return response(e);
     }
+  }
+
+  public static Response response(ClusterClient.Rejected rejected) {
+    var response =
+        Response.rejected(rejected.status(), String.valueOf(rejected.getMessage()), rejected.code());
+    return rejected.retryAfterSeconds() == 0
+        ? response
+        : response.with("Retry-After", String.valueOf(rejected.retryAfterSeconds()));
   }
 }

@@ -1,6 +1,6 @@
 package io.dure.console.api;
 
-import io.dure.console.node.ClusterReader;
+import io.dure.operations.ClusterReader;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.rpc.AdminRequest.ReadAuditLog;

@@ -1,17 +1,17 @@
 package io.dure.console.api;
 
-import static io.dure.console.node.ClusterClient.RESPONSE_TIMEOUT_MS;
+import static io.dure.operations.ClusterClient.RESPONSE_TIMEOUT_MS;
 
 import io.dure.base.NodeId;
 import io.dure.config.BalanceKeys;
 import io.dure.config.Scope;
 import io.dure.console.access.UserPermissions;
-import io.dure.console.node.ClusterClient;
-import io.dure.console.node.ClusterClient.Rejected;
-import io.dure.console.node.ClusterReader;
-import io.dure.console.node.Drains;
-import io.dure.console.node.NodeView;
-import io.dure.console.node.PeerConsoles;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.ClusterClient.Rejected;
+import io.dure.operations.ClusterReader;
+import io.dure.operations.Drains;
+import io.dure.operations.NodeView;
+import io.dure.operations.PeerConsoles;
 import io.dure.doctor.BalanceCheck;
 import io.dure.doctor.Drain;
 import io.dure.http.Query;

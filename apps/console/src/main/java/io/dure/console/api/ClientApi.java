@@ -2,10 +2,10 @@ package io.dure.console.api;
 
 import static org.apache.kafka.common.config.ConfigResource.Type.CLIENT_METRICS;
 
-import io.dure.console.node.ClusterClient;
+import io.dure.operations.ClusterClient;
 import io.dure.console.node.LocalNode;
-import io.dure.console.node.NodeView;
-import io.dure.console.node.PeerConsoles;
+import io.dure.operations.NodeView;
+import io.dure.operations.PeerConsoles;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.metadata.ConfigResource;

@@ -1,8 +1,8 @@
 package io.dure.console.api;
 
 import io.dure.console.access.UserPermissions;
-import io.dure.console.node.ClusterClient;
-import io.dure.console.node.ClusterReader;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.ClusterReader;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.rpc.AdminRequest.ListDeletedTopics;

@@ -1,7 +1,7 @@
 package io.dure.console.api;
 
-import io.dure.console.node.ClusterClient.Rejected;
-import io.dure.console.node.NodeView;
+import io.dure.operations.ClusterClient.Rejected;
+import io.dure.operations.NodeView;
 import io.dure.http.Query;
 import java.util.HashMap;
 import java.util.Map;

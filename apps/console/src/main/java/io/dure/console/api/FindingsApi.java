@@ -2,9 +2,9 @@ package io.dure.console.api;
 
 import io.dure.base.Endpoint;
 import io.dure.console.access.UserPermissions;
-import io.dure.console.node.Doctor;
+import io.dure.operations.Doctor;
 import io.dure.console.node.Events;
-import io.dure.console.node.NodeView;
+import io.dure.operations.NodeView;
 import io.dure.doctor.AddressCheck;
 import io.dure.doctor.BackupCheck;
 import io.dure.doctor.Checkup;

@@ -1,11 +1,11 @@
 package io.dure.console.api;
 
-import static io.dure.console.node.ClusterClient.RESPONSE_TIMEOUT_MS;
-import static io.dure.console.node.ClusterClient.check;
+import static io.dure.operations.ClusterClient.RESPONSE_TIMEOUT_MS;
+import static io.dure.operations.ClusterClient.check;
 
-import io.dure.console.node.ClusterClient;
-import io.dure.console.node.ClusterReader;
-import io.dure.console.node.GroupReader.Group;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.ClusterReader;
+import io.dure.operations.GroupReader.Group;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import java.util.Collection;
 import java.util.List;

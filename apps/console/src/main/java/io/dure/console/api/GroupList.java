@@ -1,11 +1,11 @@
 package io.dure.console.api;
 
-import io.dure.console.node.ClusterClient;
-import io.dure.console.node.GroupProgress;
-import io.dure.console.node.GroupReader.Group;
-import io.dure.console.node.GroupReader.Listing;
-import io.dure.console.node.LagMonitor.TopicLag;
-import io.dure.console.node.NodeView;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.GroupProgress;
+import io.dure.operations.GroupReader.Group;
+import io.dure.operations.GroupReader.Listing;
+import io.dure.operations.LagMonitor.TopicLag;
+import io.dure.operations.NodeView;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.text.JsonWriter;

@@ -1,9 +1,9 @@
 package io.dure.console.api;
 
 import io.dure.base.NodeId;
-import io.dure.console.node.ClusterClient;
-import io.dure.console.node.MirrorLookup;
-import io.dure.console.node.NodeView;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.MirrorLookup;
+import io.dure.operations.NodeView;
 import io.dure.doctor.Checkup;
 import io.dure.doctor.MirrorCheck;
 import io.dure.http.Query;

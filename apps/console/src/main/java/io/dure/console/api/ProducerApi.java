@@ -1,8 +1,8 @@
 package io.dure.console.api;
 
 import io.dure.base.NodeId;
-import io.dure.console.node.NodeView;
-import io.dure.console.node.PeerConsoles;
+import io.dure.operations.NodeView;
+import io.dure.operations.PeerConsoles;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.rpc.AdminRequest.ListTopicProducers;

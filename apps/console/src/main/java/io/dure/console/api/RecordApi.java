@@ -1,9 +1,9 @@
 package io.dure.console.api;
 
 import io.dure.base.NodeId;
-import io.dure.console.node.ClusterClient;
-import io.dure.console.node.NodeView;
-import io.dure.console.node.PeerConsoles;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.NodeView;
+import io.dure.operations.PeerConsoles;
 import io.dure.console.records.LeaderPages;
 import io.dure.console.records.PageOrder;
 import io.dure.console.records.RecordJson;

@@ -1,9 +1,9 @@
 package io.dure.console.api;
 
 import io.dure.admin.RegistryClient;
-import io.dure.console.node.ClusterClient.Rejected;
-import io.dure.console.node.ClusterReader;
-import io.dure.console.node.NodeView;
+import io.dure.operations.ClusterClient.Rejected;
+import io.dure.operations.ClusterReader;
+import io.dure.operations.NodeView;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.rpc.RegistryResponse.Entry;

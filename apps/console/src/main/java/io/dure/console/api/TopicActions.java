@@ -1,8 +1,8 @@
 package io.dure.console.api;
 
-import static io.dure.console.node.ClusterClient.CHANGE_TIMEOUT_MS;
-import static io.dure.console.node.ClusterClient.RESPONSE_TIMEOUT_MS;
-import static io.dure.console.node.ClusterClient.check;
+import static io.dure.operations.ClusterClient.CHANGE_TIMEOUT_MS;
+import static io.dure.operations.ClusterClient.RESPONSE_TIMEOUT_MS;
+import static io.dure.operations.ClusterClient.check;
 
 import io.dure.admin.Position;
 import io.dure.admin.Position.Resolved;
@@ -11,12 +11,12 @@ import io.dure.admin.RetentionChange;
 import io.dure.admin.RetentionChange.Policy;
 import io.dure.base.NodeId;
 import io.dure.config.Scope;
-import io.dure.console.node.ClusterClient;
-import io.dure.console.node.ClusterClient.Rejected;
-import io.dure.console.node.ClusterReader;
-import io.dure.console.node.NodeView;
-import io.dure.console.node.PeerConsoles;
-import io.dure.console.node.TopicStatistics;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.ClusterClient.Rejected;
+import io.dure.operations.ClusterReader;
+import io.dure.operations.NodeView;
+import io.dure.operations.PeerConsoles;
+import io.dure.operations.TopicStatistics;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.metadata.TopicImage;

@@ -2,11 +2,11 @@ package io.dure.console.api;
 
 import io.dure.config.Scope;
 import io.dure.console.access.UserPermissions;
-import io.dure.console.node.ClusterClient;
-import io.dure.console.node.ClusterReader;
-import io.dure.console.node.NodeView;
-import io.dure.console.node.PeerConsoles;
-import io.dure.console.node.TopicStatistics;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.ClusterReader;
+import io.dure.operations.NodeView;
+import io.dure.operations.PeerConsoles;
+import io.dure.operations.TopicStatistics;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.metadata.PartitionImage;

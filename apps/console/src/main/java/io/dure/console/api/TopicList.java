@@ -1,11 +1,11 @@
 package io.dure.console.api;
 
 import io.dure.base.TopicId;
-import io.dure.console.node.LagMonitor.TopicLag;
-import io.dure.console.node.NodeView;
+import io.dure.operations.LagMonitor.TopicLag;
+import io.dure.operations.NodeView;
 import io.dure.console.node.PartitionSummary;
-import io.dure.console.node.TopicStatistics;
-import io.dure.console.node.TopicStatistics.Totals;
+import io.dure.operations.TopicStatistics;
+import io.dure.operations.TopicStatistics.Totals;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.metadata.TopicImage;

@@ -1,8 +1,8 @@
 package io.dure.console.api;
 
-import io.dure.console.node.ClusterReader;
-import io.dure.console.node.NodeView;
-import io.dure.console.node.TopicStatistics;
+import io.dure.operations.ClusterReader;
+import io.dure.operations.NodeView;
+import io.dure.operations.TopicStatistics;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.rpc.ConsoleRequest.TopicPartition;

@@ -1,7 +1,7 @@
 package io.dure.console.api;
 
 import io.dure.base.NodeId;
-import io.dure.console.node.ClusterClient;
+import io.dure.operations.ClusterClient;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.log.format.BatchBuilder;

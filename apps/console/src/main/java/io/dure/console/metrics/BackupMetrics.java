@@ -1,6 +1,6 @@
 package io.dure.console.metrics;
 
-import io.dure.console.node.NodeView;
+import io.dure.operations.NodeView;
 import io.dure.doctor.BackupCheck;
 import io.dure.metadata.TopicImage;
 import io.dure.model.BackupHealth;

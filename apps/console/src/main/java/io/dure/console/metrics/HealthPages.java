@@ -1,6 +1,6 @@
 package io.dure.console.metrics;
 
-import io.dure.console.node.NodeView;
+import io.dure.operations.NodeView;
 import io.dure.http.Page;
 import io.dure.http.Query;
 import io.dure.http.Response;

@@ -1,14 +1,14 @@
 package io.dure.console.metrics;
 
 import io.dure.base.NodeId;
-import io.dure.console.node.ClusterClient;
+import io.dure.operations.ClusterClient;
 import io.dure.console.node.Events;
-import io.dure.console.node.GroupLag;
-import io.dure.console.node.GroupReader;
+import io.dure.operations.GroupLag;
+import io.dure.operations.GroupReader;
 import io.dure.console.node.LocalNode;
-import io.dure.console.node.MirrorLookup;
+import io.dure.operations.MirrorLookup;
 import io.dure.console.node.NodeMetrics;
-import io.dure.console.node.NodeView;
+import io.dure.operations.NodeView;
 import io.dure.http.Page;
 import io.dure.http.Query;
 import io.dure.http.Response;

@@ -1,9 +1,9 @@
 package io.dure.console.metrics;
 
 import io.dure.admin.QueueTotals;
-import io.dure.console.node.ClusterClient;
-import io.dure.console.node.GroupReader;
-import io.dure.console.node.GroupReader.Group;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.GroupReader;
+import io.dure.operations.GroupReader.Group;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

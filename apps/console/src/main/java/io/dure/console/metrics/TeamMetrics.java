@@ -1,7 +1,7 @@
 package io.dure.console.metrics;
 
 import io.dure.console.node.LocalNode;
-import io.dure.console.node.NodeView;
+import io.dure.operations.NodeView;
 import io.dure.metadata.team.Team;
 import io.dure.model.Traffic;
 import io.dure.rpc.TeamReport;

@@ -1,7 +1,7 @@
 package io.dure.console.metrics;
 
 import io.dure.admin.QueueTotals;
-import io.dure.console.node.GroupLag;
+import io.dure.operations.GroupLag;
 import io.dure.rpc.QueueReport;
 import java.util.Comparator;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.dure.console.node;
 
+import io.dure.operations.NodeView;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.memory.MemoryUse;

@@ -1,6 +1,5 @@
 /**
- * The state of the node and the cluster: the interfaces that the server implements, requests to
- * other nodes, and the events, metrics history and consumer lag that are derived from them.
+ * The state of this node that only the console shows: its events, its metrics and their history.
  */
 @NullMarked
 package io.dure.console.node;

@@ -2,8 +2,8 @@ package io.dure.console.records;
 
 import io.dure.base.NodeId;
 import io.dure.base.TopicId;
-import io.dure.console.node.NodeView;
-import io.dure.console.node.PeerConsoles;
+import io.dure.operations.NodeView;
+import io.dure.operations.PeerConsoles;
 import io.dure.rpc.ConsoleRequest.Records;
 import io.dure.rpc.ConsoleRequest.Records.Part;
 import io.dure.rpc.ConsoleRequest.Search;

@@ -1,8 +1,9 @@
 package io.dure.console.records;
 
+import io.dure.console.node.UserClients;
 import io.dure.admin.BuiltInSchemas;
 import io.dure.base.TopicId;
-import io.dure.console.node.ClusterClient;
+import io.dure.operations.ClusterClient;
 import io.dure.http.login.ConsoleUser;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.RegistryTopic;
@@ -34,7 +35,7 @@ public final class UserDecoders {
   private record Key(User user, Optional<TopicId> registry, Optional<String> foreignTopic) {}
 
   private final SchemaDecoder configured;
-  private final ClusterClient.Factory clients;
+  private final UserClients clients;
   private final Supplier<ClusterImage> image;
   private final Function<BuiltInRegistry, RegistryDecoder> factory =
       RegistryDecoder.sharingLimits();
@@ -44,7 +45,7 @@ public final class UserDecoders {
    * @param configured {@link SchemaDecoder#NONE} if no other registry is configured
    */
   public UserDecoders(
-      SchemaDecoder configured, ClusterClient.Factory clients, Supplier<ClusterImage> image) {
+      SchemaDecoder configured, UserClients clients, Supplier<ClusterImage> image) {
     this.image = image;
     this.configured = configured;
     this.clients = clients;

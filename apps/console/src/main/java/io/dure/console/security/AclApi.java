@@ -1,13 +1,13 @@
 package io.dure.console.security;
 
-import static io.dure.console.node.ClusterClient.RESPONSE_TIMEOUT_MS;
-import static io.dure.console.node.ClusterClient.check;
+import static io.dure.operations.ClusterClient.RESPONSE_TIMEOUT_MS;
+import static io.dure.operations.ClusterClient.check;
 
 import io.dure.admin.AclChange;
 import io.dure.admin.AclFields;
 import io.dure.console.access.AclCommands;
-import io.dure.console.node.ClusterClient;
-import io.dure.console.node.NodeView;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.NodeView;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.http.login.ConsoleUser;

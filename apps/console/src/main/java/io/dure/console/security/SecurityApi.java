@@ -1,7 +1,7 @@
 package io.dure.console.security;
 
 import io.dure.console.access.UserPermissions;
-import io.dure.console.node.NodeView;
+import io.dure.operations.NodeView;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.security.AclOperation;

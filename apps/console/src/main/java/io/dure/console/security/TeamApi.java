@@ -1,6 +1,6 @@
 package io.dure.console.security;
 
-import io.dure.console.node.NodeView;
+import io.dure.operations.NodeView;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.metadata.team.Team;

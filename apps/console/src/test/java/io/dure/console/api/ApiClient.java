@@ -1,12 +1,13 @@
 package io.dure.console.api;
 
+import io.dure.console.node.UserClients;
 import io.dure.console.FakeNode;
 import io.dure.console.access.UserPermissions;
-import io.dure.console.node.ClusterClient;
-import io.dure.console.node.Doctor;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.Doctor;
 import io.dure.console.node.Events;
-import io.dure.console.node.GroupLag;
-import io.dure.console.node.NodeView;
+import io.dure.operations.GroupLag;
+import io.dure.operations.NodeView;
 import io.dure.console.records.RecordEditor;
 import io.dure.console.records.UserDecoders;
 import io.dure.http.Query;
@@ -39,7 +40,7 @@ public final class ApiClient {
   }
 
   public ApiClient(
-      NodeView node, ClusterClient.Factory clients, UserPermissions permissions, boolean mayWrite) {
+      NodeView node, UserClients clients, UserPermissions permissions, boolean mayWrite) {
     var lag = new GroupLag(node, clients.clientOf(Optional.empty()));
     ClusterClient client = clients.clientOf(Optional.of(permissions.user()));
     api =

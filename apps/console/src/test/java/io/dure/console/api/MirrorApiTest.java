@@ -15,7 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.console.FakeNode;
 import io.dure.console.metrics.MetricsPage;
 import io.dure.console.node.Events;
-import io.dure.console.node.GroupLag;
+import io.dure.operations.GroupLag;
 import io.dure.http.Query;
 import io.dure.http.login.FakeAccounts;
 import io.dure.model.MirrorFinding.Code;

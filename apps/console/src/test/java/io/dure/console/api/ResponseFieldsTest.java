@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
 import io.dure.console.FakeNode;
-import io.dure.console.node.GroupReader;
+import io.dure.operations.GroupReader;
 import io.dure.console.node.LocalNode;
 import io.dure.console.records.LocalRecordReader;
 import io.dure.metadata.MetadataRecord;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.NodeId;
 import io.dure.console.FakeNode;
 import io.dure.console.node.Events;
-import io.dure.console.node.GroupLag;
+import io.dure.operations.GroupLag;
 import io.dure.http.Query;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.TopicId;
 import io.dure.console.FakeNode;
-import io.dure.console.node.GroupLag;
+import io.dure.operations.GroupLag;
 import io.dure.console.node.LocalNode.LocalReplica;
 import io.dure.model.Traffic;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;

@@ -1,5 +1,8 @@
 package io.dure.console.node;
 
+import io.dure.operations.ClusterClient;
+import io.dure.operations.TopicStatistics;
+import io.dure.operations.ClusterReader;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;

@@ -7,7 +7,7 @@ import static io.dure.security.AclOperation.DESCRIBE;
 
 import io.dure.broker.operation.Operations;
 import io.dure.broker.request.Denial;
-import io.dure.console.node.Doctor;
+import io.dure.operations.Doctor;
 import io.dure.doctor.CheckupResponses;
 import io.dure.metadata.Access;
 import io.dure.rpc.AdminRequest.RunCheckup;

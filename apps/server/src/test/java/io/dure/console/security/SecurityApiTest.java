@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.broker.ConsoleFixture;
 import io.dure.broker.request.ResourcePermission;
 import io.dure.console.access.AclCommands;
-import io.dure.console.node.NodeView;
+import io.dure.operations.NodeView;
 import io.dure.metadata.MetadataRecord;
 import io.dure.security.AclFilter;
 import io.dure.security.AclOperation;

@@ -1,12 +1,12 @@
-package io.dure.console.node;
+package io.dure.operations;
 
-import static io.dure.console.node.ClusterClient.READ_TIMEOUT_MS;
-import static io.dure.console.node.ClusterClient.RESPONSE_TIMEOUT_MS;
-import static io.dure.console.node.ClusterClient.check;
+import static io.dure.operations.ClusterClient.READ_TIMEOUT_MS;
+import static io.dure.operations.ClusterClient.RESPONSE_TIMEOUT_MS;
+import static io.dure.operations.ClusterClient.check;
 
 import io.dure.admin.StreamsDescription;
 import io.dure.base.NodeId;
-import io.dure.console.node.ClusterClient.Rejected;
+import io.dure.operations.ClusterClient.Rejected;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.AdminRequest.DescribeDeadRecords;

@@ -1,9 +1,7 @@
-package io.dure.console.node;
+package io.dure.operations;
 
 import io.dure.admin.RegistryClient;
 import io.dure.base.NodeId;
-import io.dure.http.Response;
-import io.dure.http.login.ConsoleUser;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.RegistryRequest.ReadRegistry;
 import io.dure.rpc.RegistryResponse.Failure;
@@ -47,7 +45,7 @@ public interface ClusterClient {
       try {
         return send((ReadRegistry) request, REGISTRY_TIMEOUT_MS);
       } catch (Rejected e) {
-        if (e.response().status() != 403) {
+        if (e.status() != 403) {
           throw e;
         }
         return new Failure(Failure.FORBIDDEN, String.valueOf(e.getMessage()));
@@ -67,14 +65,6 @@ public interface ClusterClient {
     check(result.errorCode(), result.errorMessage(), name);
   }
 
-  /** Provides the clients. */
-  interface Factory {
-    /**
-     * @param user empty for the broker itself, whose results must be filtered for each user
-     */
-    ClusterClient clientOf(Optional<ConsoleUser> user);
-  }
-
   /**
    * Throws {@link Rejected} if the code is an error.
    *
@@ -90,7 +80,9 @@ public interface ClusterClient {
 
   /** Thrown if a request is rejected. The message is a human-readable reason. */
   final class Rejected extends RuntimeException {
-    private final transient Response response;
+    private final int status;
+    private final @Nullable String code;
+    private final long retryAfterSeconds;
 
     /** Creates a rejection with status 409. */
     public Rejected(String reason) {
@@ -98,12 +90,14 @@ public interface ClusterClient {
     }
 
     public Rejected(int status, String reason) {
-      this(reason, Response.rejected(status, reason));
+      this(status, null, reason, 0);
     }
 
-    private Rejected(String reason, Response response) {
+    private Rejected(int status, @Nullable String code, String reason, long retryAfterSeconds) {
       super(reason);
-      this.response = response;
+      this.status = status;
+      this.code = code;
+      this.retryAfterSeconds = retryAfterSeconds;
     }
 
     /** Returns the rejection for a handler's error. */
@@ -113,21 +107,29 @@ public interface ClusterClient {
 
     /** Returns a rejection with a {@code code}, by which a page explains it in other languages. */
     public static Rejected of(int status, String code, String reason) {
-      return new Rejected(reason, Response.rejected(status, reason, Optional.of(code)));
+      return new Rejected(status, code, reason, 0);
     }
 
     /** Rejects a request that exceeds a quota. A delayed request would occupy a request slot. */
-    public static Rejected throttled(ConsoleUser user, String quota, long waitMs) {
+    public static Rejected throttled(String principal, String quota, long waitMs) {
       long seconds = Math.ceilDiv(waitMs, 1_000L);
       String reason =
-          "the %s quota of %s is exceeded; try again in %d s"
-              .formatted(quota, user.kafkaPrincipal(), seconds);
-      return new Rejected(
-          reason, Response.rejected(429, reason).with("Retry-After", String.valueOf(seconds)));
+          "the %s quota of %s is exceeded; try again in %d s".formatted(quota, principal, seconds);
+      return new Rejected(429, null, reason, seconds);
     }
 
-    public Response response() {
-      return response;
+    /** Returns the kind of rejection, numbered as in HTTP. */
+    public int status() {
+      return status;
+    }
+
+    public Optional<String> code() {
+      return Optional.ofNullable(code);
+    }
+
+    /** Returns the time for which a quota is exceeded, or 0. */
+    public long retryAfterSeconds() {
+      return retryAfterSeconds;
     }
   }
 }

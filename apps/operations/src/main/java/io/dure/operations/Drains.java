@@ -1,4 +1,4 @@
-package io.dure.console.node;
+package io.dure.operations;
 
 import io.dure.base.NodeId;
 import io.dure.doctor.Drain;

@@ -1,6 +1,6 @@
-package io.dure.console.node;
+package io.dure.operations;
 
-import io.dure.console.node.LagMonitor.TopicLag;
+import io.dure.operations.LagMonitor.TopicLag;
 import io.dure.model.LagPoint;
 import java.util.ArrayList;
 import java.util.Arrays;

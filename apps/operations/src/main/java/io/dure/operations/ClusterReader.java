@@ -1,13 +1,13 @@
-package io.dure.console.node;
+package io.dure.operations;
 
-import static io.dure.console.node.ClusterClient.READ_TIMEOUT_MS;
-import static io.dure.console.node.ClusterClient.check;
+import static io.dure.operations.ClusterClient.READ_TIMEOUT_MS;
+import static io.dure.operations.ClusterClient.check;
 
 import io.dure.admin.RegistryClient;
 import io.dure.base.NodeId;
 import io.dure.config.Scope;
 import io.dure.config.Settings;
-import io.dure.console.node.ClusterClient.Rejected;
+import io.dure.operations.ClusterClient.Rejected;
 import io.dure.rpc.AdminRequest.DescribeBalance;
 import io.dure.rpc.AdminRequest.ListDeletedTopics;
 import io.dure.rpc.AdminRequest.ReadAuditLog;

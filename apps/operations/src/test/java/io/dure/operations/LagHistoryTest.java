@@ -1,8 +1,8 @@
-package io.dure.console.node;
+package io.dure.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.console.node.LagMonitor.TopicLag;
+import io.dure.operations.LagMonitor.TopicLag;
 import io.dure.model.LagPoint;
 import java.util.List;
 import java.util.Map;

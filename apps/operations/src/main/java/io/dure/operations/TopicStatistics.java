@@ -1,4 +1,4 @@
-package io.dure.console.node;
+package io.dure.operations;
 
 import io.dure.base.TopicId;
 import io.dure.metadata.TopicImage;

@@ -1,4 +1,4 @@
-package io.dure.console.node;
+package io.dure.operations;
 
 import static java.util.stream.Collectors.toMap;
 

@@ -1,4 +1,4 @@
-package io.dure.console.node;
+package io.dure.operations;
 
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;

@@ -1,11 +1,11 @@
-package io.dure.console.node;
+package io.dure.operations;
 
 import io.dure.admin.LagDiagnosis;
-import io.dure.console.node.GroupLag.Lag;
-import io.dure.console.node.GroupLag.Uncommitted;
-import io.dure.console.node.GroupReader.Committed;
-import io.dure.console.node.GroupReader.Group;
-import io.dure.console.node.GroupReader.Member;
+import io.dure.operations.GroupLag.Lag;
+import io.dure.operations.GroupLag.Uncommitted;
+import io.dure.operations.GroupReader.Committed;
+import io.dure.operations.GroupReader.Group;
+import io.dure.operations.GroupReader.Member;
 import io.dure.model.LagPoint;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import java.util.ArrayList;

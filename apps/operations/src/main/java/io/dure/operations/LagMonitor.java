@@ -1,10 +1,10 @@
-package io.dure.console.node;
+package io.dure.operations;
 
 import io.dure.admin.PartitionLag;
 import io.dure.admin.QueueTotals;
 import io.dure.base.NodeId;
-import io.dure.console.node.GroupReader.Committed;
-import io.dure.console.node.GroupReader.Group;
+import io.dure.operations.GroupReader.Committed;
+import io.dure.operations.GroupReader.Group;
 import io.dure.metadata.BrokerImage;
 import io.dure.rpc.AdminRequest.DescribeLagHistory;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
