@@ -85,7 +85,7 @@ export default async function ({page, broker: shared, startBroker, check, until,
   await hasRows('the ACLs of the user are listed', 5);
   await capture('acls');
   await click('Remove: ann · ALLOW · read topic payments');
-  await shows('the preview names the ACL that still allows reading', dialog.getByText('Still allowed by another ACL: ann · ALLOW · read topic pay* (prefix)'));
+  await shows('the preview names the ACL that still allows reading', dialog.getByText('still allowed by another ACL: ann may read topic pay*'));
   await hasCommand('acl remove ann read topic payments');
   await capture('remove');
   await submit();
@@ -98,7 +98,7 @@ export default async function ({page, broker: shared, startBroker, check, until,
   // Teams, which the console cannot create
   await tab('Teams');
   await shows('there are no teams', page.getByText('No teams.'));
-  const team = {name: 'web', prefix: 'web.', members: 2, partitions: 6, limits: {partitions: 300}, rules: ['replicas>=3']};
+  const team = {name: 'web', prefix: 'web.', members: 2, owners: ['User:ann'], partitions: 6, limits: {partitions: 300}, rules: ['replicas>=3']};
   await page.route('**/api/security/teams*', (route) => route.fulfill({json: {total: 1, from: 0, page: 100, teams: [team]}}));
   await shows('a team is listed with its limit', rows.getByText('6 / 300'));
   await page.unroute('**/api/security/teams*');

@@ -18,6 +18,7 @@ import * as events from './views/events.js';
 import * as health from './views/health.js';
 import * as denials from './views/denials.js';
 import * as security from './views/security.js';
+import * as team from './views/team.js';
 import * as mirrors from './views/mirrors.js';
 import * as audit from './views/audit.js';
 import * as login from './views/login.js';
@@ -26,6 +27,7 @@ const VIEWS = {
   overview,
   topics,
   groups,
+  team,
   brokers,
   map,
   charts,
@@ -62,11 +64,12 @@ let isSessionLost = false;
 /** Returns the views that are available to the current user. */
 function offered() {
   const may = state.pulse?.may;
-  return Object.keys(VIEWS).filter(name =>
-    ['denials', 'security', 'audit', 'mirrors'].includes(name)
+  return Object.keys(VIEWS).filter(name => {
+    if (name === 'team') return Boolean(state.pulse?.team);
+    return ['denials', 'security', 'audit', 'mirrors'].includes(name)
       ? may?.[name]
-      : may?.cluster !== false || !OF_CLUSTER.includes(name),
-  );
+      : may?.cluster !== false || !OF_CLUSTER.includes(name);
+  });
 }
 
 /** A URL that was typed or cut may contain a % that begins no escape. */
@@ -163,7 +166,10 @@ function frame() {
     ),
     h('button', {id: 'theme', class: 'plain', 'aria-label': t('theme'), title: t('theme'), onclick: turn}, '◐'),
   );
-  showNavigation(enter ? [] : offered(), view, {health: {n: all, bad: bad > 0}, moves: {n: p?.moving}});
+  showNavigation(enter ? [] : offered(), view, {
+    [p?.may.cluster ? 'health' : 'team']: {n: all, bad: bad > 0},
+    moves: {n: p?.moving},
+  });
   document.getElementById('skip').textContent = t('skip');
   if (focused) document.getElementById(focused)?.focus();
 }
@@ -247,8 +253,9 @@ let diagnosed = {at: 0, image: -1};
 async function diagnose() {
   const image = state.pulse?.image;
   const everyMs = document.hidden ? 60_000 : image === diagnosed.image ? 5_000 : 2_100;
-  if (state.pulse?.may.cluster && Date.now() - diagnosed.at > everyMs) {
-    const checkup = await get('findings').catch(() => null);
+  // A member that may not describe the cluster sees the problems of its team.
+  if ((state.pulse?.may.cluster || state.pulse?.team) && Date.now() - diagnosed.at > everyMs) {
+    const checkup = await get(state.pulse.may.cluster ? 'findings' : 'team').catch(() => null);
     state.findings = checkup?.findings ?? null;
     state.backup = checkup ? checkup.backup : state.backup && {};
     diagnosed = {at: Date.now(), image};

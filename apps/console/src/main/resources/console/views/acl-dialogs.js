@@ -3,6 +3,7 @@
 import {h, fill} from '../dom.js';
 import {get, post} from '../net.js';
 import {t, tn} from '../words.js';
+import {previewOf} from './consequences.js';
 import {field, choice, pair, securityDialog, hasOptionLike} from './security-forms.js';
 
 /** The command line reads a word of this form as a principal, and any other word as a user name. */
@@ -91,8 +92,11 @@ export function taskOptions(data) {
   return given.some(([, names]) => hasOptionLike(...names)) ? null : [given, data.has('admin') && '--admin'];
 }
 
-/** Returns the preview of a dialog that adds or removes ACLs. `values(data)` returns null while the form is incomplete. */
-export function preview(verb, values) {
+/**
+ * Returns the preview of a dialog that adds or removes ACLs. `values(data)` returns null while the form is incomplete.
+ * `effects(given)` previews an action that does more than that.
+ */
+export function preview(verb, values, effects = given => previewOf('security/acls/' + verb, given)) {
   let shown = null;
   const ask = given => get('security/acls/' + verb, given);
   return {
@@ -100,7 +104,8 @@ export function preview(verb, values) {
     unchanged: async () => JSON.stringify(await ask(shown.given)) === JSON.stringify(shown.change),
     async load(given) {
       shown = {given, change: await ask(given)};
-      const {total, acls, warnings, locksOut} = shown.change;
+      const {total, acls} = shown.change;
+      const {elements} = await effects(given);
       return h(
         'div',
         {class: 'acl-preview'},
@@ -113,11 +118,8 @@ export function preview(verb, values) {
               total > acls.length ? h('li', {}, tn('sec_more', total - acls.length)) : null,
             )
           : null,
-        warnings.map(each =>
-          h('p', {class: 'warntext'}, t('sec_' + each.warning, {acl: describe(each), resource: resourceOf(each)})),
-        ),
+        elements,
         verb === 'add' && acls.some(isAdministrative) ? h('p', {class: 'warntext'}, t('sec_administrative')) : null,
-        locksOut ? h('p', {class: 'badtext'}, t('sec_locksout')) : null,
       );
     },
   };

@@ -5,6 +5,7 @@ import {actionDialog, confirmationField, option, withName} from '../dialog.js';
 import {figure} from '../figures.js';
 import {get, post} from '../net.js';
 import {t, addWords} from '../words.js';
+import {previewOf} from './consequences.js';
 import {lagOf} from './lag.js';
 import {partitionField, positionFields, positionOf} from './position.js';
 
@@ -196,7 +197,7 @@ export function deleteGroup(group) {
       async load(asked) {
         const g = await get('group', asked);
         return [
-          members(g.membersPage.total),
+          (await previewOf('group/delete', {group})).elements,
           h('p', {}, h('b', {}, t('ga_offsets', {n: count(g.total), lag: lagOf(g)}))),
           g.total > 0 &&
             table(

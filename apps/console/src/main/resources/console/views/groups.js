@@ -10,6 +10,7 @@ import {listState, listTable, reloading} from './listing.js';
 import {pager} from './pager.js';
 import {queueView} from './queue.js';
 import {problemCard, shutdownCard, threadTable, topologyNote} from './streams.js';
+import {throttledNotes} from './throttled.js';
 
 const EVERY_MS = 3000;
 
@@ -118,9 +119,14 @@ function one(main, group, state) {
       known = g;
       reset.hidden = !g.may.reset;
       erase.hidden = !g.may.delete;
-      if (g.type === 'share') return queue(g, paged(g, 'from'));
+      const notes = [
+        throttledNotes(g.throttled),
+        g.hidden > 0 && h('p', {class: 'note'}, t('lag_omits', {n: count(g.hidden)})),
+      ];
+      if (g.type === 'share') return [notes, queue(g, paged(g, 'from'))];
       const ifMembers = cell => (hasNoMembers(g) ? [] : [cell]);
       return [
+        notes,
         summary(g),
         ...(g.streams?.shutdowns.map(shutdownCard) ?? []),
         ...(g.streams?.problems.map(problemCard) ?? []),

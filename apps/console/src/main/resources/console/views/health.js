@@ -41,7 +41,7 @@ export function summary(state) {
   const problems = problemsOf(state);
   const isCritical = problems.some(f => f.severity === 'HIGH');
   if (problems.length) return [isCritical ? 'bad' : 'warn', tn('problems', problems.length)];
-  if (p.may.cluster && !state.findings) return ['warn', t('unchecked')];
+  if ((p.may.cluster || p.team) && !state.findings) return ['warn', t('unchecked')];
   if (p.moving) return ['good', tn('moving', p.moving)];
   return ['good', t('well')];
 }

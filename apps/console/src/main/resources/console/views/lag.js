@@ -24,6 +24,12 @@ addWords({
     lag_REBALANCING: 'rebalancing',
     lag_NO_COMMITS: 'not committing',
     lag_UNKNOWN: 'partly unknown',
+    lag_HIDDEN: 'partly hidden',
+    laghint_HIDDEN: 'Ask the owners of its other topics, or an administrator.',
+    lag_THROTTLED: 'slowed by a quota',
+    laghint_THROTTLED: 'Read less, or ask an administrator to raise the quota.',
+    lag_hidden: 'hidden',
+    lag_omits: 'The lag omits topics that you may not describe. Their partitions: {n}.',
     lag_UP_TO_DATE: 'up to date',
     lag_STUCK_1: 'stuck on partition {list}',
     lag_STUCK: 'stuck on partitions {list}',
@@ -69,6 +75,12 @@ addWords({
     lag_REBALANCING: '리밸런싱 중',
     lag_NO_COMMITS: '커밋하지 않음',
     lag_UNKNOWN: '일부 알 수 없음',
+    lag_HIDDEN: '일부 숨겨짐',
+    laghint_HIDDEN: '다른 토픽의 소유자나 관리자에게 문의하세요.',
+    lag_THROTTLED: '할당량으로 느려짐',
+    laghint_THROTTLED: '읽는 양을 줄이거나 관리자에게 할당량을 늘려 달라고 요청하세요.',
+    lag_hidden: '숨겨짐',
+    lag_omits: '볼 권한이 없는 토픽의 파티션 {n}개는 지연에 포함되지 않습니다.',
     lag_UP_TO_DATE: '지연 없음',
     lag_STUCK_1: '파티션 {list}에서 멈춤',
     lag_STUCK: '파티션 {list}에서 멈춤',
@@ -121,7 +133,8 @@ export function age(seconds) {
 /** Formats a group's lag. It is never "up to date" while the lag of a partition is unknown. */
 export function lagOf(g) {
   if (g.unmeasured === undefined) return t('unknown');
-  if (g.commits === 0) return t('nocommits');
+  if (g.commits === 0 && !g.hidden) return t('nocommits');
+  if (g.hidden && !g.lag) return t('lag_hidden');
   return figure(g.lag, g.unmeasured);
 }
 

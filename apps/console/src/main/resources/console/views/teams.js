@@ -2,6 +2,7 @@
 
 import {h, bytes} from '../dom.js';
 import {t} from '../words.js';
+import {userOf} from './acl-dialogs.js';
 import {actionTable} from './security-forms.js';
 
 export const empty = 'sec_noteams';
@@ -10,16 +11,30 @@ export const hint = () => t('sec_teamshint');
 export const buttons = () => null;
 
 export function list(teams) {
-  const heads = ['team', 'teamprefix', 'teammembers', 'teampartitions', 'teamstored', 'teamrules'];
+  const heads = [
+    'team',
+    'teamprefix',
+    'teammembers',
+    'teampartitions',
+    'teamstored',
+    'teamrules',
+    'teamowners',
+    'teamrates',
+  ];
   return actionTable(
     heads.map(key => [t('sec_' + key)]),
     teams.map(team => [
-      h('b', {}, team.name),
+      [
+        h('a', {href: '#/team/' + encodeURIComponent(team.name)}, h('b', {}, team.name)),
+        team.isFull && [' ', h('span', {class: 'pill bad'}, t('sec_teamfull'))],
+      ],
       team.prefix,
       String(team.members),
       usage(team.partitions, team.limits.partitions, String),
       usage(team.storedBytes, team.limits.storageBytes, bytes),
       team.rules.join(', '),
+      team.owners.map(userOf).join(', '),
+      [team.limits.produceRate, team.limits.consumeRate].map(rate => (rate ? bytes(rate) + '/s' : '–')).join('; '),
       null,
     ]),
   );

@@ -1,9 +1,10 @@
 // The dialogs that create, extend, truncate, reassign and delete a topic.
 
-import {h, count} from '../dom.js';
+import {h, count, fill} from '../dom.js';
 import {actionDialog, confirmationField, option, withName} from '../dialog.js';
-import {get, post} from '../net.js';
+import {get, inTurn, post} from '../net.js';
 import {t, addWords} from '../words.js';
+import {consequences, previewOf} from './consequences.js';
 import {partitionField, positionFields, positionOf} from './position.js';
 
 addWords({
@@ -16,8 +17,7 @@ addWords({
     ta_grow: 'Add partitions',
     ta_count: 'New number of partitions',
     ta_grown: '{topic} now has {n} partitions.',
-    ta_growhint:
-      'The current number is {n}. Partitions cannot be removed. New records with an existing key may go to a different partition than earlier records. Compaction then keeps the old value of that key too.',
+    ta_growhint: 'The current number is {n}. Partitions cannot be removed.',
     ta_truncate: 'Delete records',
     ta_which: 'Records to delete',
     ta_all: 'all',
@@ -42,8 +42,7 @@ addWords({
     ta_grow: '파티션 추가',
     ta_count: '새 파티션 수',
     ta_grown: '{topic} 토픽의 파티션이 {n}개가 되었습니다.',
-    ta_growhint:
-      '현재 {n}개입니다. 파티션은 줄일 수 없습니다. 같은 키의 새 레코드가 이전 레코드와 다른 파티션에 기록될 수 있습니다. 그러면 컴팩션 후에도 그 키의 이전 값이 남습니다.',
+    ta_growhint: '현재 {n}개입니다. 파티션은 줄일 수 없습니다.',
     ta_truncate: '레코드 삭제',
     ta_which: '삭제할 레코드',
     ta_all: '전체',
@@ -86,7 +85,13 @@ export function createTopic(done) {
   const onCleanup = ({target}) => {
     retention.disabled = target.value === 'compact';
   };
-  actionDialog({
+  // The form can be submitted while this is loading, because creating a topic destroys nothing.
+  const notices = h('div', {class: 'preview', 'aria-live': 'polite'});
+  const preview = inTurn(async () => {
+    const topic = form.elements.topic.value.trim();
+    fill(notices, topic && (await previewOf('topics', {topic}).catch(() => null))?.elements);
+  });
+  const {form} = actionDialog({
     title: t('create'),
     fields: [
       h(
@@ -98,6 +103,7 @@ export function createTopic(done) {
           required: true,
           maxlength: 249,
           pattern: TOPIC_NAME,
+          oninput: preview,
           autocomplete: 'off',
           autocapitalize: 'off',
         }),
@@ -136,6 +142,7 @@ export function createTopic(done) {
         'min.insync.replicas',
         h('input', {name: 'minimum', type: 'number', min: 1, max: 100, placeholder: t('defaults')}),
       ),
+      notices,
     ],
     command: data => [
       'topic',
@@ -161,6 +168,7 @@ export function deleteTopic(topic) {
     title: t('remove'),
     danger: true,
     fields: confirmationField(t('sure', {topic})),
+    preview: consequences('topic/delete', () => ({topic})),
     command: () => ['topic', 'delete', withName(topic)],
     async submit(data) {
       await post('topic/delete', {topic, confirm: data.get('confirm')});
@@ -181,6 +189,7 @@ export function addPartitions(topic, current, done) {
         h('input', {name: 'to', type: 'number', min: current + 1, value: current + 1, required: true}),
       ),
     ],
+    preview: consequences('topic/partitions', data => (data.get('to') ? {topic, to: data.get('to')} : null)),
     command: data => ['topic', 'add-partitions', withName(topic, '--to', data.get('to') || 'N')],
     async submit(data) {
       await post('topic/partitions', {topic, to: data.get('to')});
@@ -211,7 +220,10 @@ export function deleteRecords(topic, partitions, done) {
     ],
     preview: {
       values,
-      load: async asked => h('p', {class: 'warntext'}, t('ta_preview', counts(await get('topic/truncate', asked)))),
+      load: async asked => [
+        h('p', {}, t('ta_preview', counts(await get('topic/truncate', asked)))),
+        (await previewOf('topic/truncate', asked)).elements,
+      ],
     },
     command: data => [
       'topic',

@@ -104,6 +104,7 @@ function facts(topic) {
     tn('rec_partitions', topic.partitions),
     policy.includes('compact') && t('rec_compacted'),
     policy.includes('delete') && t('rec_retention', {retention}),
+    topic.description,
   ]
     .filter(Boolean)
     .join(' · ');

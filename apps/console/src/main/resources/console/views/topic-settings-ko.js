@@ -12,6 +12,7 @@ export const KOREAN_DESCRIPTIONS = {
   'compression.zstd.level': 'compression.type이 zstd일 때의 압축 수준입니다.',
   'delete.retention.ms': '컴팩션 토픽에서 툼스톤을 보존하는 기간입니다.',
   'deletion.protection': '토픽 삭제 요청을 거부합니다. 레코드 삭제, 보존 정책, 컴팩션은 막지 않습니다.',
+  description: '토픽의 내용과 문의할 곳입니다. 콘솔과 topic describe 명령에 표시됩니다.',
   durability:
     '복제본이 레코드를 확인 응답하는 시점입니다. flushed는 디스크에 기록된 뒤, replicated는 Apache Kafka처럼 메모리에 기록된 뒤입니다.',
   'errors.deadletterqueue.group.enable':

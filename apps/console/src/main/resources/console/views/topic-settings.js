@@ -4,6 +4,7 @@ import {h} from '../dom.js';
 import {actionDialog, withName} from '../dialog.js';
 import {get, post} from '../net.js';
 import {t, addWords, currentLanguage} from '../words.js';
+import {previewOf} from './consequences.js';
 import {listTable, reloading} from './listing.js';
 import {KOREAN_DESCRIPTIONS} from './topic-settings-ko.js';
 
@@ -24,9 +25,6 @@ addWords({
     ts_ineffective: 'Changing this setting has no effect.',
     ts_stored: 'Stored {key}, but this setting has no effect.',
     ts_keeps: 'This change deletes no existing records.',
-    ts_deleted: 'Retention will delete up to about {n} of {stored} records.',
-    ts_compacted: 'Compaction will keep only the last record of each key among {n} records.',
-    ts_unknownPartitions: 'An unknown number of records may be deleted. Partitions that could not be examined: {n}.',
     ts_accept: 'I understand that deleted records cannot be restored',
   },
   ko: {
@@ -45,9 +43,6 @@ addWords({
     ts_ineffective: '이 설정은 변경해도 효과가 없습니다.',
     ts_stored: '{key} 설정을 저장했지만 이 설정은 효과가 없습니다.',
     ts_keeps: '이 변경으로 삭제되는 기존 레코드는 없습니다.',
-    ts_deleted: '보존 정책에 따라 레코드 {stored}개 중 최대 약 {n}개가 삭제됩니다.',
-    ts_compacted: '컴팩션이 레코드 {n}개 중 키마다 마지막 레코드만 남깁니다.',
-    ts_unknownPartitions: '파티션 {n}개를 확인하지 못해 삭제될 레코드 수를 알 수 없습니다.',
     ts_accept: '삭제된 레코드는 복구할 수 없음을 이해했습니다',
   },
 });
@@ -69,14 +64,10 @@ export function display(name, value) {
 }
 
 /** Shows the records that a change removes. If there may be any, the form requires a confirmation. */
-function lossOf(loss) {
-  const effects = ['deleted', 'compacted', 'unknownPartitions'].filter(name => loss[name] > 0);
-  if (!effects.length) return h('p', {class: 'soft'}, t('ts_keeps'));
-  const stored = loss.stored.toLocaleString();
-  return [
-    ...effects.map(name => h('p', {class: 'warntext'}, t('ts_' + name, {n: loss[name].toLocaleString(), stored}))),
-    h('label', {}, h('input', {type: 'checkbox', required: true}), t('ts_accept')),
-  ];
+async function lossOf(values) {
+  const {elements, isLoss} = await previewOf('topic/settings', values);
+  if (!isLoss) return [elements, DELETING.includes(values.key) && h('p', {class: 'soft'}, t('ts_keeps'))];
+  return [elements, h('label', {}, h('input', {type: 'checkbox', required: true}), t('ts_accept'))];
 }
 
 /** @param settings all settings, as they are shown */
@@ -117,7 +108,7 @@ function edit(topic, setting, settings, done) {
         : h('p', {class: 'soft'}, `${t('ts_default')}: ${display(key, setting.default)}`),
       !setting.hasEffect && h('p', {class: 'warntext'}, t('ts_ineffective')),
     ],
-    preview: DELETING.includes(key) && {values, load: async asked => lossOf(await get('topic/loss', asked))},
+    preview: {values: data => (data.has('unset') || data.get('value') ? values(data) : null), load: lossOf},
     command: data =>
       data.has('unset')
         ? ['config', 'unset', 'topic', withName(topic), key]

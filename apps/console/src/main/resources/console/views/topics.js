@@ -172,9 +172,8 @@ function one(main, {argument, values, state, reopen}) {
     expectOnPage(expectTopic(name, may.id));
     const parts = Object.keys(PARTS).filter(
       each =>
-        ({messages: may.read, producers: state.pulse?.may?.cluster !== false, settings: may.settings !== false})[
-          each
-        ] ?? each !== 'messages',
+        ({messages: may.read, producers: may.producers !== false, settings: may.settings !== false})[each] ??
+        each !== 'messages',
     );
     const part = Object.hasOwn(PARTS, asked) ? asked : parts[0];
     fill(mirrored, may.mirror && readOnlyNote(may.mirror, state.pulse?.may?.cluster !== false));

@@ -4,6 +4,7 @@ import {h, count} from '../dom.js';
 import {confirmationField} from '../dialog.js';
 import {post} from '../net.js';
 import {t} from '../words.js';
+import {consequences, previewOf} from './consequences.js';
 import {field, pair, rowButton, actionTable, securityDialog, hasOptionLike} from './security-forms.js';
 import {taskFields, taskOptions, taskValues, preview} from './acl-dialogs.js';
 
@@ -84,6 +85,7 @@ function changePassword(user, {done}) {
     title: t('sec_passwordof', {user}),
     button: t('sec_changepassword'),
     fields: [passwordFields(), h('p', {class: 'soft'}, t('sec_staysopen'))],
+    preview: consequences('security/users/password', () => ({user})),
     command: () => (hasOptionLike(user) ? null : ['user', 'password', user, '--ask-password']),
     submit: data => post('security/users/password', {user, password: password(data)}).then(done),
   });
@@ -94,7 +96,13 @@ function remove(user, {may, done}) {
     title: t('sec_deleteuser'),
     danger: true,
     fields: [h('p', {}, t('sec_deletehint', {user}), ' ', t('sec_staysopen')), confirmationField(t('sec_confirmuser'))],
-    preview: may.authorizer ? preview('remove', () => ({principal: 'User:' + user, all: true})) : null,
+    preview: may.authorizer
+      ? preview(
+          'remove',
+          () => ({principal: 'User:' + user, all: true}),
+          () => previewOf('security/users/delete', {user}),
+        )
+      : consequences('security/users/delete', () => ({user})),
     command: () => (hasOptionLike(user) ? null : ['user', 'delete', user]),
     submit: data => post('security/users/delete', {user, confirm: data.get('confirm')}).then(done),
   });

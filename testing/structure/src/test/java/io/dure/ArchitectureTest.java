@@ -285,7 +285,8 @@ class ArchitectureTest {
     allowedDependencies.put("http", Set.of("base", "text", "config", "security", "metadata"));
     allowedDependencies.put("search", Set.of("text", "schema"));
     allowedDependencies.put(
-        "admin", Set.of("base", "text", "model", "security", "rpc", "metadata.team", "schema", "config"));
+        "admin",
+        Set.of("base", "text", "model", "security", "rpc", "metadata.team", "schema", "config"));
     allowedDependencies.put("client", Set.of("base", "text", "wire", "security"));
     allowedDependencies.put("pki", Set.of("text", "client"));
     allowedDependencies.put("config", Set.of("base", "text"));
@@ -301,7 +302,7 @@ class ArchitectureTest {
         "operations",
         union(
             Set.of("base", "text", "model", "admin", "security", "metadata", "rpc", "doctor"),
-            Set.of("config", "wire")));
+            Set.of("config", "wire", "controller.topic", "controller.api")));
     // The CLI is an ordinary client. Brokers are started by the launcher, not by the CLI.
     allowedDependencies.put(
         "cli",

@@ -3,11 +3,11 @@ package io.dure.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Endpoint;
-import io.dure.operations.GroupReader;
 import io.dure.http.ConsoleSettings;
 import io.dure.http.ConsoleSettings.Write;
 import io.dure.http.OriginCheck;
 import io.dure.http.login.FakeAccounts;
+import io.dure.operations.GroupReader;
 import io.dure.rpc.Denial;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
@@ -220,7 +220,7 @@ class ConsoleLoginTest {
             "rights?topic=shown")) {
       HttpResponse<String> response = get("/api/" + path, basic("ann", "secret"));
       assertThat(response.statusCode()).as(path + response.body()).isEqualTo(200);
-      assertThat(response.body()).as(path).doesNotContain("hidden");
+      assertThat(response.body()).as(path).doesNotContainPattern("hidden(?!\":\\d)");
     }
     assertThat(get("/api/pulse", basic("ann", "secret")).body())
         .contains("\"topics\":2", "\"partitions\":2", "shown-too");

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dure.base.Endpoint;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
-import io.dure.operations.GroupReader;
 import io.dure.console.records.LocalRecordReader;
 import io.dure.console.records.LocalRecordReader.Entry;
 import io.dure.doctor.SampleBackup;
@@ -18,6 +17,7 @@ import io.dure.metadata.MetadataRecord.BrokerRegistered;
 import io.dure.metadata.MetadataRecord.TargetSet;
 import io.dure.model.BackupHealth;
 import io.dure.model.BackupStatus;
+import io.dure.operations.GroupReader;
 import io.dure.text.MoveTexts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -533,7 +533,8 @@ class ConsolePagesTest {
     node.topic("orders", 3, 1); // The member also claims partition 4.
     node.committed = List.of();
 
-    assertThat(get("/api/groups").body()).contains("\"commits\":0,\"unmeasured\":3,\"untimed\":3");
+    assertThat(get("/api/groups").body())
+        .contains("\"commits\":0,\"unmeasured\":3,\"hidden\":0,\"untimed\":3");
     assertThat(get("/api/group?group=billing").body())
         .contains("\"lags\":[],\"uncommitted\":{\"total\":3,")
         .contains("{\"topic\":\"orders\",\"partition\":2,\"end\":100,\"member\":\"m-1\"");
@@ -547,7 +548,7 @@ class ConsolePagesTest {
 
     assertThat(get("/api/groups").body())
         .contains(
-            "\"commits\":2,\"unmeasured\":2,\"untimed\":2,\"deleted\":0,\"topics\":1,\"lag\":10");
+            "\"commits\":2,\"unmeasured\":2,\"hidden\":0,\"untimed\":2,\"deleted\":0,\"topics\":1,\"lag\":10");
   }
 
   @Test

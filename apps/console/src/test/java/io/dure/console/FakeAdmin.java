@@ -1,15 +1,22 @@
 package io.dure.console;
 
 import io.dure.base.NodeId;
+import io.dure.metadata.Access;
 import io.dure.operations.ClusterClient;
 import io.dure.operations.ClusterClient.Rejected;
 import io.dure.operations.ClusterReader;
 import io.dure.operations.GroupReader.Committed;
 import io.dure.operations.GroupReader.Group;
 import io.dure.operations.GroupReader.Member;
+import io.dure.operations.preview.Previewer;
+import io.dure.operations.preview.Sender;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.BalanceReport;
+import io.dure.rpc.ClientAdminRequest;
 import io.dure.rpc.DeadRecords;
+import io.dure.rpc.ExplainGroups;
+import io.dure.rpc.PreviewChanges;
+import io.dure.rpc.ProposedChange;
 import io.dure.rpc.QueueReport;
 import io.dure.rpc.QueuedRecord;
 import io.dure.rpc.RecordContent;
@@ -117,6 +124,12 @@ public final class FakeAdmin implements ClusterClient {
             yield new AdminRequest.ListQueuedRecords.Response(
                 List.of(record), List.of(), node.wallMs);
           }
+          case PreviewChanges(List<ProposedChange> changes) ->
+              new PreviewChanges.Response(
+                  new Previewer(node, this, new Previewer.Startup(Map.of(), 0, true))
+                      .preview(changes, new Sender("User:root", "", Access.ALL, Optional.empty())));
+          case ClientAdminRequest.ListClients _ -> node.clients;
+          case ExplainGroups _ -> ExplainGroups.Response.NONE;
           case AdminRequest.RemedyRecord _ -> new AdminRequest.RemedyRecord.Response();
           case AdminRequest.DescribeQueue(String group, _) ->
               new QueueReport(group, node.queue, Optional.of("dlq.orders"), node.wallMs);

@@ -1,6 +1,5 @@
 package io.dure.console;
 
-import io.dure.console.node.UserClients;
 import io.dure.base.Endpoint;
 import io.dure.base.Incarnation;
 import io.dure.base.Latencies;
@@ -8,13 +7,10 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.config.TopicKeys;
-import io.dure.operations.ClusterClient;
-import io.dure.operations.GroupReader.Committed;
-import io.dure.operations.GroupReader.Group;
-import io.dure.operations.GroupReader.Member;
 import io.dure.console.node.History;
 import io.dure.console.node.LocalNode;
 import io.dure.console.node.NodeMetrics;
+import io.dure.console.node.UserClients;
 import io.dure.console.records.LocalRecordReader;
 import io.dure.console.records.NodeRecords;
 import io.dure.console.records.UserDecoders;
@@ -43,6 +39,10 @@ import io.dure.model.MirrorPhase;
 import io.dure.model.MirrorSource;
 import io.dure.model.QueueProblem;
 import io.dure.model.Traffic;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.GroupReader.Committed;
+import io.dure.operations.GroupReader.Group;
+import io.dure.operations.GroupReader.Member;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.BackupAdminRequest;
@@ -83,10 +83,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** A fake node for console tests, with a manually built image and fixed responses. */
-public final class FakeNode
-    implements LocalNode, UserClients, NodeRecords, LocalRecordReader {
+public final class FakeNode implements LocalNode, UserClients, NodeRecords, LocalRecordReader {
   public List<TeamReport> teams = List.of();
   public final MemoryBudget budget = new MemoryBudget(200 << 20);
   static final NodeId SELF = new NodeId(1);
@@ -124,6 +124,8 @@ public final class FakeNode
   /** The response to {@code DescribeBackup}, if the broker responds. */
   public volatile Optional<BackupStatus> backup = Optional.empty();
 
+  public volatile ListClients.Response clients =
+      new ListClients.Response(List.of(), false, List.of(), false, 0);
   public volatile int plannedMoves = 1;
   public BalanceOutlook outlook = new BalanceOutlook(Map.of(), List.of(), 0, Optional.empty());
   public volatile List<Denial> denials = List.of();
@@ -164,6 +166,17 @@ public final class FakeNode
       new ConsoleRpcHandler(
           this, this, new UserDecoders(SchemaDecoder.NONE, this, this::image), new History(this));
   private long offset;
+
+  private final Supplier<ClusterImage> shown;
+
+  public FakeNode() {
+    shown = () -> image;
+  }
+
+  /** Creates a node that shows the metadata of another fixture. */
+  public FakeNode(Supplier<ClusterImage> shown) {
+    this.shown = shown;
+  }
 
   public static PartitionId partition(String topic, int index) {
     return new PartitionId(topicId(topic), index);
@@ -282,7 +295,7 @@ public final class FakeNode
 
   @Override
   public ClusterImage image() {
-    return image;
+    return shown.get();
   }
 
   @Override

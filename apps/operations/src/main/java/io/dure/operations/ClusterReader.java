@@ -13,7 +13,13 @@ import io.dure.rpc.AdminRequest.ListDeletedTopics;
 import io.dure.rpc.AdminRequest.ReadAuditLog;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.ClientAdminRequest.ListClients;
+import io.dure.rpc.Consequence;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
+import io.dure.rpc.ExplainGroups;
+import io.dure.rpc.PreviewChanges;
+import io.dure.rpc.ProposedChange;
+import io.dure.rpc.TeamAdminRequest;
+import io.dure.rpc.TeamReport;
 import io.dure.wire.WireError;
 import java.util.Collection;
 import java.util.HashMap;
@@ -191,6 +197,22 @@ public final class ClusterReader {
 
   public ListClients.Response clients(ListClients query) {
     return client.send(query, ClusterClient.RESPONSE_TIMEOUT_MS);
+  }
+
+  public List<Consequence> preview(List<ProposedChange> changes) {
+    return client
+        .send(new PreviewChanges(changes), ClusterClient.RESPONSE_TIMEOUT_MS)
+        .consequences();
+  }
+
+  public ExplainGroups.Response explain(List<String> groups) {
+    return client.send(new ExplainGroups(groups, true), ClusterClient.RESPONSE_TIMEOUT_MS);
+  }
+
+  /** Returns a team with its topics, or empty if it does not exist or is hidden. */
+  public Optional<TeamReport> team(String name) {
+    var request = new TeamAdminRequest.DescribeTeams(Optional.of(name));
+    return client.send(request, ClusterClient.RESPONSE_TIMEOUT_MS).teams().stream().findFirst();
   }
 
   public ListDeletedTopics.Response deletedTopics() {

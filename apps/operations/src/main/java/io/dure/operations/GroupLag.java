@@ -119,7 +119,8 @@ public final class GroupLag {
     for (int i = 0; i < suspects.size() && nodeView.wallMs() - nowMs < PROBLEMS_TIMEOUT_MS; i++) {
       GroupReader.Group group = suspects.get(i);
       try {
-        var facts = GroupProgress.of(group, this, _ -> true).facts(group, monitor, nowMs);
+        var facts =
+            GroupProgress.of(group, this, _ -> true, _ -> true).facts(group, monitor, nowMs);
         facts.problem(group.id()).ifPresent(found::add);
         examined++;
       } catch (ClusterClient.Rejected _) {

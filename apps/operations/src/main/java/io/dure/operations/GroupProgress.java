@@ -1,12 +1,12 @@
 package io.dure.operations;
 
 import io.dure.admin.LagDiagnosis;
+import io.dure.model.LagPoint;
 import io.dure.operations.GroupLag.Lag;
 import io.dure.operations.GroupLag.Uncommitted;
 import io.dure.operations.GroupReader.Committed;
 import io.dure.operations.GroupReader.Group;
 import io.dure.operations.GroupReader.Member;
-import io.dure.model.LagPoint;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,6 +22,8 @@ import java.util.stream.Stream;
  *
  * @param lags sorted by topic and partition
  * @param owners the member to which each partition is assigned
+ * @param hidden the number of partitions with an offset in the topics that the user may not
+ *     describe
  * @param isShuttingDown whether a request to shut down applies to members of a streams group
  */
 public record GroupProgress(
@@ -29,8 +31,15 @@ public record GroupProgress(
     List<Uncommitted> uncommitted,
     List<Member> members,
     Map<TopicPartition, Member> owners,
+    long hidden,
     boolean isShuttingDown) {
-  public static GroupProgress of(Group group, GroupLag lag, Predicate<String> visible) {
+  /**
+   * @param selected the topics of interest
+   * @param describable the topics that the user may describe
+   */
+  public static GroupProgress of(
+      Group group, GroupLag lag, Predicate<String> selected, Predicate<String> describable) {
+    Predicate<String> visible = selected.and(describable);
     List<Member> members = lag.members(group);
     Map<TopicPartition, Member> owners = new HashMap<>();
     for (Member member : members) {
@@ -48,6 +57,7 @@ public record GroupProgress(
         lag.uncommitted(group).stream().filter(each -> visible.test(each.topic())).toList(),
         members,
         owners,
+        lag.of(group).stream().map(Lag::topic).filter(selected.and(describable.negate())).count(),
         lag.streams(group).filter(it -> !it.shutdowns().isEmpty()).isPresent());
   }
 
@@ -68,7 +78,8 @@ public record GroupProgress(
    * has no lag.
    */
   public long unmeasured() {
-    return lags.stream().filter(each -> each.records() < 0).count()
+    return hidden
+        + lags.stream().filter(each -> each.records() < 0).count()
         + uncommitted.stream().filter(each -> each.end() != 0).count();
   }
 

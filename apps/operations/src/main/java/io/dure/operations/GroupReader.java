@@ -6,9 +6,10 @@ import static io.dure.operations.ClusterClient.check;
 
 import io.dure.admin.StreamsDescription;
 import io.dure.base.NodeId;
-import io.dure.operations.ClusterClient.Rejected;
+import io.dure.metadata.BrokerImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.operations.ClusterClient.Rejected;
 import io.dure.rpc.AdminRequest.DescribeDeadRecords;
 import io.dure.rpc.AdminRequest.DescribeQueue;
 import io.dure.rpc.AdminRequest.ListQueuedRecords;
@@ -25,6 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerProtocolAssignment;
@@ -49,11 +51,15 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
  */
 public final class GroupReader {
   private static final String OFFSETS_TOPIC = "__consumer_offsets";
+  private static final int GROUPS_PER_REQUEST = 50;
+
+  /** The number of committed offsets after which the remaining groups are not read. */
+  private static final int MAX_OFFSETS = 100_000;
 
   private final NodeView nodeView;
   private final ClusterClient client;
 
-  GroupReader(NodeView nodeView, ClusterClient client) {
+  public GroupReader(NodeView nodeView, ClusterClient client) {
     this.nodeView = nodeView;
     this.client = client;
   }
@@ -62,7 +68,7 @@ public final class GroupReader {
    * @param type {@code classic}, {@code consumer}, {@code share} or {@code streams}
    */
   public record Group(String id, String type, String state, String protocol, NodeId coordinator) {
-    boolean isEmpty() {
+    public boolean isEmpty() {
       return state.equals("Empty");
     }
 
@@ -91,6 +97,15 @@ public final class GroupReader {
    * @param isComplete false if a broker did not respond, or a coordinator was unavailable
    */
   public record Listing(List<Group> groups, boolean isComplete) {}
+
+  /** Returns the groups of all live brokers. */
+  public Listing list() {
+    return list(
+        nodeView.image().brokers().stream()
+            .filter(BrokerImage::live)
+            .map(BrokerImage::node)
+            .toList());
+  }
 
   /** Returns the groups that {@code nodes} list, each once. */
   public Listing list(List<NodeId> nodes) {
@@ -237,6 +252,30 @@ public final class GroupReader {
     for (OffsetFetchResponseGroup fetched : fetch(coordinator, groups)) {
       if (fetched.errorCode() == WireError.NONE.code()) {
         committed.put(fetched.groupId(), offsets(fetched));
+      }
+    }
+    return committed;
+  }
+
+  /** Returns the committed offsets by group. Omits the groups that cannot be read. */
+  public Map<String, List<Committed>> committed(List<Group> groups) {
+    Map<NodeId, List<String>> byCoordinator = new TreeMap<>();
+    for (Group group : groups) {
+      byCoordinator.computeIfAbsent(group.coordinator(), _ -> new ArrayList<>()).add(group.id());
+    }
+    Map<String, List<Committed>> committed = new TreeMap<>();
+    int offsets = 0;
+    for (var coordinator : byCoordinator.entrySet()) {
+      List<String> ids = coordinator.getValue();
+      try {
+        for (int i = 0; i < ids.size() && offsets < MAX_OFFSETS; i += GROUPS_PER_REQUEST) {
+          List<String> batch = ids.subList(i, Math.min(ids.size(), i + GROUPS_PER_REQUEST));
+          var found = committed(coordinator.getKey(), batch);
+          committed.putAll(found);
+          offsets += found.values().stream().mapToInt(List::size).sum();
+        }
+      } catch (Rejected _) {
+        // The coordinator did not respond, so its remaining groups are omitted.
       }
     }
     return committed;

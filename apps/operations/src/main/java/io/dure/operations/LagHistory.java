@@ -1,7 +1,7 @@
 package io.dure.operations;
 
-import io.dure.operations.LagMonitor.TopicLag;
 import io.dure.model.LagPoint;
+import io.dure.operations.LagMonitor.TopicLag;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

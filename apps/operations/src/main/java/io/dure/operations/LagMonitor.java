@@ -2,10 +2,8 @@ package io.dure.operations;
 
 import io.dure.admin.PartitionLag;
 import io.dure.admin.QueueTotals;
-import io.dure.base.NodeId;
 import io.dure.operations.GroupReader.Committed;
 import io.dure.operations.GroupReader.Group;
-import io.dure.metadata.BrokerImage;
 import io.dure.rpc.AdminRequest.DescribeLagHistory;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.rpc.QueueReport;
@@ -27,11 +25,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class LagMonitor implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(LagMonitor.class);
-
-  private static final int GROUPS_PER_REQUEST = 50;
-
-  /** The number of committed offsets after which the remaining groups are not measured. */
-  private static final int MAX_OFFSETS = 100_000;
 
   /** The time after which the remaining share groups are not measured. */
   private static final long QUEUES_TIMEOUT_MS = 2_000;
@@ -146,17 +139,13 @@ public final class LagMonitor implements AutoCloseable {
 
   /** Returns the groups of all live brokers. */
   public GroupReader.Listing list() {
-    return reader.list(
-        nodeView.image().brokers().stream()
-            .filter(BrokerImage::live)
-            .map(BrokerImage::node)
-            .toList());
+    return reader.list();
   }
 
   private Map<String, List<TopicLag>> measure() {
     List<Group> groups = list().groups();
     Map<String, List<Committed>> committed =
-        committed(groups.stream().filter(it -> !it.isShare()).toList());
+        reader.committed(groups.stream().filter(it -> !it.isShare()).toList());
     Set<TopicPartition> partitions =
         committed.values().stream()
             .flatMap(List::stream)
@@ -221,29 +210,6 @@ public final class LagMonitor implements AutoCloseable {
       }
     }
     return lags;
-  }
-
-  private Map<String, List<Committed>> committed(List<Group> groups) {
-    Map<NodeId, List<String>> byCoordinator = new TreeMap<>();
-    for (Group group : groups) {
-      byCoordinator.computeIfAbsent(group.coordinator(), _ -> new ArrayList<>()).add(group.id());
-    }
-    Map<String, List<Committed>> committed = new TreeMap<>();
-    int offsets = 0;
-    for (var coordinator : byCoordinator.entrySet()) {
-      List<String> ids = coordinator.getValue();
-      try {
-        for (int i = 0; i < ids.size() && offsets < MAX_OFFSETS; i += GROUPS_PER_REQUEST) {
-          List<String> batch = ids.subList(i, Math.min(ids.size(), i + GROUPS_PER_REQUEST));
-          var found = reader.committed(coordinator.getKey(), batch);
-          committed.putAll(found);
-          offsets += found.values().stream().mapToInt(List::size).sum();
-        }
-      } catch (ClusterClient.Rejected e) {
-        log.debug("the lag of some groups is unknown: {}", e.getMessage());
-      }
-    }
-    return committed;
   }
 
   @Override

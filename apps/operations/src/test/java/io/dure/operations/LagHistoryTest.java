@@ -2,8 +2,8 @@ package io.dure.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.operations.LagMonitor.TopicLag;
 import io.dure.model.LagPoint;
+import io.dure.operations.LagMonitor.TopicLag;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;

@@ -12,12 +12,13 @@ import io.dure.config.ConfigException;
 import io.dure.config.NodeKeys;
 import io.dure.config.SecurityKeys;
 import io.dure.console.Console;
-import io.dure.operations.NodeView;
+import io.dure.console.node.UserClients;
 import io.dure.http.ConsoleSettings;
 import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.model.Degraded;
 import io.dure.net.peer.PeerLinks;
+import io.dure.operations.NodeView;
 import io.dure.registry.RegistryFeature;
 import io.dure.runtime.Node;
 import io.dure.runtime.peer.RequestHandlers;
@@ -32,6 +33,7 @@ import io.dure.server.console.InProcessNodeView;
 import io.dure.server.console.InProcessRecordReader;
 import io.dure.server.console.InProcessRecords;
 import io.dure.server.console.NodeDiagnostics;
+import io.dure.server.console.PreviewRequests;
 import io.dure.server.listener.ServerListeners;
 import java.io.IOException;
 import java.util.List;
@@ -49,6 +51,8 @@ final class NodeConsole {
   private final Optional<ConsoleSettings.Login> login;
   private final ConsoleRpcClient rpcClient =
       new ConsoleRpcClient(Executors.newVirtualThreadPerTaskExecutor());
+  private final NodeView nodeView;
+  private final UserClients clients;
   private final Console console;
   private String address = "off";
 
@@ -74,7 +78,7 @@ final class NodeConsole {
     var access = new ConsoleAccess(config, listeners.securities(), listeners.users());
     this.tls = access.tls();
     this.login = access.login(handlers);
-    var nodeView =
+    var local =
         new InProcessNodeView(
             self,
             node,
@@ -94,12 +98,15 @@ final class NodeConsole {
                 config.authorizer(),
                 config.listeners().stream().anyMatch(it -> it.logins().isPresent())),
             clock);
+    nodeView = local;
+    clients =
+        user ->
+            new InProcessClient(
+                user, rpcClient::client, () -> handlers.get().map(ApiHandlers::userRequests));
     console =
         new Console(
-            nodeView,
-            user ->
-                new InProcessClient(
-                    user, rpcClient::client, () -> handlers.get().map(ApiHandlers::userRequests)),
+            local,
+            clients,
             new InProcessRecords(
                 new InProcessRecordReader(() -> node.get().map(Node::partitions), memory),
                 InProcessRecords.decoderOf(config)));
@@ -148,13 +155,22 @@ final class NodeConsole {
     return address;
   }
 
-  /** Adds the admin requests of the doctor, which are served even if the console is disabled. */
+  /**
+   * Adds the admin requests for checkups and previews, which are served even if the console is
+   * disabled.
+   */
   void addTo(Operations table, RequestHandlers handlers, Cluster cluster) {
     var diagnostics =
         new NodeDiagnostics(config.withPrefix(""), console::metrics, LogSetup::recentLines);
     new DiagnosticsRequests(cluster, diagnostics, Thread::startVirtualThread)
         .register(table, handlers);
     new CheckupRequests(console.doctor(), Thread::startVirtualThread).addTo(table);
+    new PreviewRequests(
+            nodeView,
+            clients.clientOf(Optional.empty()),
+            config.startupSettings().broker(),
+            Thread::startVirtualThread)
+        .addTo(table);
   }
 
   /** Connects this console to the consoles of the other brokers. */

@@ -20,8 +20,6 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.request.ResourcePermission;
 import io.dure.console.FakeNode;
-import io.dure.operations.Doctor;
-import io.dure.operations.LagProblems;
 import io.dure.doctor.SampleBackup;
 import io.dure.metadata.Access;
 import io.dure.metadata.ConfigResource;
@@ -46,12 +44,16 @@ import io.dure.model.PartitionBackup;
 import io.dure.model.PointRef;
 import io.dure.model.RestoreGap;
 import io.dure.model.RestoreOptions;
+import io.dure.operations.Doctor;
+import io.dure.operations.GroupReader;
+import io.dure.operations.LagProblems;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupRequest;
 import io.dure.rpc.CheckPermissions;
 import io.dure.rpc.ClientAdminRequest;
 import io.dure.rpc.CollectDiagnostics;
+import io.dure.rpc.ExplainGroups;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorAdminRequest.AlterMirror;
 import io.dure.rpc.MirrorAdminRequest.CancelPromotion;
@@ -66,6 +68,8 @@ import io.dure.rpc.MirrorAdminRequest.VerifyMirror;
 import io.dure.rpc.PasswordAdminRequest.ChangePassword;
 import io.dure.rpc.PasswordAdminRequest.DescribePassword;
 import io.dure.rpc.PeerRequest;
+import io.dure.rpc.PreviewChanges;
+import io.dure.rpc.ProposedChange;
 import io.dure.rpc.QueuedRecord;
 import io.dure.rpc.ShareRequest;
 import io.dure.rpc.TeamAdminRequest.ChangeTeam;
@@ -185,6 +189,11 @@ final class AdminExamples {
         of(_ -> new CollectDiagnostics(SELF), alter),
         of(_ -> new DescribePassword("ann"), describe),
         of(_ -> new CheckPermissions(List.of(CheckPermissions.Item.onTopic(READ, TOPIC)))),
+        of(
+                _ -> new PreviewChanges(List.of(new ProposedChange.DeleteTopic(TOPIC, true))),
+                topic(DESCRIBE))
+            .hiding("ERASES"),
+        of(AdminExamples::explainGroups, group(DESCRIBE)).hiding(GROUP),
         of(AdminExamples::rotatePassword, alter),
         of(_ -> new AdminRequest.RevokeJoinToken("0123456789abcdef", Optional.empty()), alter),
         of(_ -> new AdminRequest.DescribeAuthorities(), describe),
@@ -422,6 +431,12 @@ final class AdminExamples {
   private static AdminRequest<?> acceptRestoreGaps(AuthorizationFixture fixture) {
     var gap = new RestoreGap(SavedPoint.TOPIC, 0, 0, 1);
     return new BackupAdminRequest.AcceptRestoreGaps(restoring(fixture), List.of(gap));
+  }
+
+  private static AdminRequest<?> explainGroups(AuthorizationFixture fixture) {
+    fixture.previewed.groups = List.of(new GroupReader.Group(GROUP, "classic", "Empty", "", SELF));
+    fixture.previewed.committed = List.of(new GroupReader.Committed(TOPIC, 0, 5));
+    return new ExplainGroups(List.of(GROUP), false);
   }
 
   private static AdminRequest<?> listRestoringTopics(AuthorizationFixture fixture) {

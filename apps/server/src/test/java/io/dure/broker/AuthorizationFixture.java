@@ -19,6 +19,7 @@ import io.dure.broker.request.FakeVolume;
 import io.dure.broker.request.ForwardedRequestCodec;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.InternalTopics;
+import io.dure.console.FakeNode;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.group.GroupSettings;
@@ -33,6 +34,7 @@ import io.dure.security.Authorizer;
 import io.dure.server.console.CheckupRequests;
 import io.dure.server.console.DiagnosticsRequests;
 import io.dure.server.console.NodeDiagnostics;
+import io.dure.server.console.PreviewRequests;
 import io.dure.share.ShareFeature;
 import io.dure.txn.TxnSettings;
 import io.dure.wire.Request;
@@ -89,6 +91,11 @@ final class AuthorizationFixture {
   /** The changes that other brokers have made at this broker's request. */
   final List<Object> remoteChanges = new ArrayList<>();
 
+  /**
+   * The node that previews examine. It has the cluster's metadata, and fixed records and groups.
+   */
+  final FakeNode previewed = new FakeNode(cluster::image);
+
   final MemoryBuckets buckets = new MemoryBuckets();
   final FakeLoggers loggers = new FakeLoggers();
 
@@ -135,6 +142,8 @@ final class AuthorizationFixture {
             new BackupFeature(services, handlers, backup, buckets, inline, new MemoryScratch()))
         .forEach(it -> it.register(handlers.operations(), cluster.handlersOf(cluster.self())));
     new CheckupRequests(AdminExamples.doctor(), Runnable::run).addTo(handlers.operations());
+    new PreviewRequests(previewed, previewed.admin, services.settings(), Runnable::run)
+        .addTo(handlers.operations());
     new DiagnosticsRequests(
             cluster, new NodeDiagnostics(Map.of(), () -> "", () -> ""), Runnable::run)
         .register(handlers.operations(), cluster.handlersOf(cluster.self()));

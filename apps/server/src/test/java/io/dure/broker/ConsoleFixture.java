@@ -4,12 +4,12 @@ import io.dure.broker.request.ResourcePermission;
 import io.dure.console.FakeNode;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.api.ApiClient;
-import io.dure.operations.NodeView;
 import io.dure.http.login.Accounts;
 import io.dure.http.login.ConsoleUser;
 import io.dure.http.login.FakeAccounts;
 import io.dure.metadata.Access;
 import io.dure.metadata.MetadataRecord;
+import io.dure.operations.NodeView;
 import io.dure.runtime.loop.Loop;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
@@ -58,6 +58,11 @@ public final class ConsoleFixture {
       allow("root", new ResourcePermission(AclOperation.ALL, type, "*"));
     }
     RealController.attach(cluster);
+  }
+
+  /** Returns the node that previews examine. */
+  public FakeNode previewed() {
+    return broker.previewed;
   }
 
   public void allow(String user, ResourcePermission permission) {

@@ -16,6 +16,7 @@ import io.dure.broker.request.ResourcePermission;
 import io.dure.console.records.LocalRecordReader;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.team.Team;
 import io.dure.rpc.DeadRecords;
 import io.dure.rpc.PeerRequest;
 import io.dure.rpc.ShareRequest;
@@ -124,6 +125,9 @@ class ConsoleRoutesTest {
         sample("GET group/dead" + OF_PARTITION + "&offset=0&group=" + QUEUE),
         sample("GET group/letters" + OF_TOPIC + "&group=" + QUEUE, ApiKeys.FETCH),
         sample("GET security"),
+        sample("GET preview" + OF_TOPIC + "&action=topic/delete"),
+        sample("GET topic/consumers" + OF_TOPIC),
+        ofCluster("GET team?name=web"),
         ofCluster("GET moves").offeredBy("GET pulse", "cluster"),
         ofCluster("GET numbers"),
         ofCluster("GET brokers"),
@@ -237,6 +241,8 @@ class ConsoleRoutesTest {
               "security/quotas/set?user=app&consumer_byte_rate=1024")) {
         assertThat(console.send("root", "POST " + request)).startsWith("200");
       }
+      cluster.write(
+          new MetadataRecord.TeamChanged(new Team("web", "web.", List.of(), Team.Limits.NONE)));
       deleted = cluster.image().deletedTopics().getFirst().id();
       var partition =
           new OffsetCommitRequestData.OffsetCommitRequestPartition().setCommittedOffset(5);

@@ -21,7 +21,7 @@ public record AclQuery(
    * Returns the query that corresponds to an ACL. A prefixed pattern is treated as a resource whose
    * name is the prefix.
    */
-  static AclQuery of(Acl rule) {
+  public static AclQuery of(Acl rule) {
     return new AclQuery(rule.principal(), rule.host(), rule.operation(), rule.resource());
   }
 

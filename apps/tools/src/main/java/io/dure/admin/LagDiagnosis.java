@@ -40,6 +40,10 @@ public record LagDiagnosis(Kind kind, List<Lag> partitions) {
     UNASSIGNED,
     NO_COMMITS,
     UNKNOWN,
+    /** The group also reads topics that the user may not describe. */
+    HIDDEN,
+    /** A quota delays its members. */
+    THROTTLED,
     UP_TO_DATE,
     FALLING_BEHIND,
     CATCHING_UP,
@@ -125,6 +129,25 @@ public record LagDiagnosis(Kind kind, List<Lag> partitions) {
       }
       return lags.stream().allMatch(it -> it.records() == 0) ? Kind.UP_TO_DATE : direction(trend);
     }
+  }
+
+  /** Returns this diagnosis, unless a quota or the hidden partitions explain more. */
+  public LagDiagnosis given(boolean hasHidden, boolean isThrottled) {
+    boolean isSlow =
+        Set.of(
+                Kind.STUCK,
+                Kind.NO_COMMITS,
+                Kind.UNKNOWN,
+                Kind.FALLING_BEHIND,
+                Kind.CATCHING_UP,
+                Kind.CONSUMING)
+            .contains(kind);
+    if (isThrottled && isSlow) {
+      return new LagDiagnosis(Kind.THROTTLED, List.of());
+    }
+    return hasHidden && Set.of(Kind.NO_COMMITS, Kind.UNKNOWN, Kind.UP_TO_DATE).contains(kind)
+        ? new LagDiagnosis(Kind.HIDDEN, List.of())
+        : this;
   }
 
   private static Optional<LagProblem> worst(

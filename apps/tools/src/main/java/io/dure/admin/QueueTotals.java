@@ -64,6 +64,10 @@ public record QueueTotals(
         .reduce(Optional.of(0L), (a, b) -> a.flatMap(x -> b.map(y -> Math.max(x, y))));
   }
 
+  public QueueTotals plusUnmeasured(int partitions) {
+    return plus(new QueueTotals(0, 0, 0, 0, 0, 0, 0, 0, 0, partitions));
+  }
+
   private QueueTotals plus(QueueTotals other) {
     return new QueueTotals(
         lag + other.lag,

@@ -1,7 +1,11 @@
 package io.dure.admin;
 
 import io.dure.admin.Position.Resolved;
+import io.dure.rpc.Consequence;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 
 /**
  * The records that a change removes. The counts are differences of offsets, so they include
@@ -21,6 +25,40 @@ public record RecordLoss(long stored, long deleted, long compacted, long unknown
     return offsets.stream()
         .map(it -> new RecordLoss(it.end() - it.start(), it.preceding(), 0, 0))
         .reduce(NONE, RecordLoss::plus);
+  }
+
+  /** Returns the losses by retention and compaction that a preview reports, by topic. */
+  public static Map<String, RecordLoss> byTopic(List<Consequence> consequences) {
+    Map<String, RecordLoss> losses = new TreeMap<>();
+    for (Consequence each : consequences) {
+      Map<String, String> facts = each.facts();
+      if (facts.containsKey("unknownPartitions")) {
+        ToLongFunction<String> count = key -> Long.parseLong(facts.getOrDefault(key, "0"));
+        losses.put(
+            facts.getOrDefault("topic", ""),
+            new RecordLoss(
+                count.applyAsLong("stored"),
+                count.applyAsLong("deleted"),
+                count.applyAsLong("compacted"),
+                count.applyAsLong("unknownPartitions")));
+      }
+    }
+    return losses;
+  }
+
+  /** Returns the facts that {@link #byTopic} reads, as names and values in turn. */
+  public List<Object> facts(String topic) {
+    return List.of(
+        "topic",
+        topic,
+        "stored",
+        stored,
+        "deleted",
+        deleted,
+        "compacted",
+        compacted,
+        "unknownPartitions",
+        unknownPartitions);
   }
 
   public RecordLoss plus(RecordLoss other) {

@@ -81,6 +81,26 @@ public record RegistryClient(Function<RegistryRequest<RegistryResponse>, Registr
     return send(new RegistryRequest.RegisterSchema(subject, schema), Registered.class);
   }
 
+  /**
+   * Deletes a version or all of them, and returns their numbers. It tries a permanent deletion
+   * before the soft one that it needs, so a denial changes nothing.
+   */
+  public List<Integer> delete(String subject, Optional<Integer> version, boolean permanent) {
+    var request = new RegistryRequest.DeleteSchemas(subject, version, permanent);
+    try {
+      return send(request, RegistryResponse.Numbers.class).values();
+    } catch (Failed e) {
+      if (e.code != RegistryResponse.Failure.SUBJECT_NOT_DELETED
+          && e.code != RegistryResponse.Failure.VERSION_NOT_DELETED) {
+        throw e;
+      }
+      send(
+          new RegistryRequest.DeleteSchemas(subject, version, false),
+          RegistryResponse.Numbers.class);
+      return send(request, RegistryResponse.Numbers.class).values();
+    }
+  }
+
   /** Returns the compatibility level that applies to a subject. */
   public String level(String subject) {
     return ownLevel(subject)

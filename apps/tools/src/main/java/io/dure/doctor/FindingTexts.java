@@ -50,7 +50,7 @@ public enum FindingTexts {
     };
   }
 
-  private static String fill(String template, Map<String, String> facts) {
+  static String fill(String template, Map<String, String> facts) {
     String text = AGREEMENT.matcher(template).replaceAll(match -> form(match, facts));
     // One pass, because a name that a client chose may look like a placeholder.
     return PLACEHOLDER

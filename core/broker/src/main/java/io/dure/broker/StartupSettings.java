@@ -67,7 +67,7 @@ public record StartupSettings(
         values.get(NetworkKeys.QUOTA_SAMPLES), values.get(NetworkKeys.QUOTA_SAMPLE_SECONDS));
   }
 
-  BrokerSettings broker() {
+  public BrokerSettings broker() {
     return new BrokerSettings(
         values.get(StorageKeys.AUTO_CREATE_TOPICS),
         given.test(StorageKeys.NUM_PARTITIONS)

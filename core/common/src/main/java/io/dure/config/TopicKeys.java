@@ -88,6 +88,16 @@ public final class TopicKeys {
           .text(
               "Rejects requests to delete the topic. It does not prevent truncation, retention or"
                   + " compaction. Internal topics are protected unless it is set to false on them.");
+  public static final Setting<String> DESCRIPTION =
+      KEYS.topic(
+              "description",
+              ValueType.string("up to 1,000 characters")
+                  .matching("(?s).{0,1000}", "expected at most 1,000 characters"),
+              "")
+          .withoutSynonym()
+          .requires(Feature.DURE_VERSION, 5)
+          .text(
+              "What the topic contains, and whom to ask about it. The console and topic describe show it.");
   public static final Setting<String> DURABILITY =
       KEYS.topic("durability", oneOf(FLUSHED, REPLICATED), FLUSHED)
           .synonym("durability")

@@ -3,6 +3,7 @@ package io.dure.text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The time for which clients that share a quota were throttled on one broker in the last ten
@@ -45,6 +46,22 @@ public record QuotaWait(
     }
     options.add(limit(times * limit));
     return String.join(" ", options);
+  }
+
+  /** Returns whether this is a quota of the user or of its team. */
+  public boolean delays(String user, Optional<String> team) {
+    return target.containsKey("team")
+        ? team.equals(Optional.ofNullable(target.get("team")))
+        : client.equals("user " + user) || client.startsWith("user " + user + ", client-id ");
+  }
+
+  public boolean delaysReads() {
+    return quota.equals("consumer_byte_rate") || quota.equals("request_percentage");
+  }
+
+  /** Returns a text such as {@code the limit --consume 1KB of team shop}. */
+  public String text() {
+    return "the limit %s of %s".formatted(limit(limit), PrintableText.escape(client));
   }
 
   /** Returns the command that doubles this quota, without the name of the program. */

@@ -23,11 +23,12 @@ public final class AdminFrame {
   /** The request size limit, small enough that a decoded request needs no memory accounting. */
   static final int MAX_REQUEST_BYTES = 64 << 10;
 
-  /** The IDs of the requests that may contain a schema, and therefore have a higher limit. */
+  /** The IDs of the requests with a higher limit, which may contain a schema or a whole plan. */
   public static final int READ_REGISTRY = 160;
 
   public static final int REGISTER_SCHEMA = 161;
-  static final int MAX_SCHEMA_REQUEST_BYTES = 2 << 20;
+  public static final int PREVIEW_CHANGES = 196;
+  public static final int MAX_LARGE_REQUEST_BYTES = 2 << 20;
 
   /** The number of list elements in a request, which limits the heap of a decoded one. */
   public static final int MAX_ELEMENTS = MAX_REQUEST_BYTES;
@@ -77,8 +78,8 @@ public final class AdminFrame {
       String clientId = in.nullableString().orElse("");
       ByteBuffer body = in.slice(in.remaining());
       int limit =
-          body.remaining() > MAX_REQUEST_BYTES && hasSchema(body)
-              ? MAX_SCHEMA_REQUEST_BYTES
+          body.remaining() > MAX_REQUEST_BYTES && mayBeLarge(body)
+              ? MAX_LARGE_REQUEST_BYTES
               : MAX_REQUEST_BYTES;
       return body.remaining() > limit
           ? new RequestFrame.Rejected("an admin request exceeds " + limit + " bytes")
@@ -88,9 +89,9 @@ public final class AdminFrame {
     }
   }
 
-  private static boolean hasSchema(ByteBuffer body) {
+  private static boolean mayBeLarge(ByteBuffer body) {
     int id = new FieldReader(body.duplicate()).varint();
-    return id == READ_REGISTRY || id == REGISTER_SCHEMA;
+    return id == READ_REGISTRY || id == REGISTER_SCHEMA || id == PREVIEW_CHANGES;
   }
 
   /** Throws {@link ResponseFrame.TooLarge} if the body exceeds {@code maxHeapBytes}. */

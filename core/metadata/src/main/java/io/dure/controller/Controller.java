@@ -384,7 +384,7 @@ public final class Controller {
           decided(active.credentialChanges().change(c.change(), wallMs));
       case Command.AlterQuotas c -> decided(new QuotaChanges(context).alter(c));
       case Command.ChangeJoinToken c -> decided(new JoinTokenChanges(context).change(c));
-      case Command.ChangeTeam c -> decided(new TeamChanges(context).decide(c.change()));
+      case Command.ChangeTeam c -> decided(new TeamChanges(context).decide(c.change(), wallMs));
       case Command.ChangeMirror c -> decided(new MirrorChanges(context).decide(c));
       case Command.ChangeBackup c -> new BackupChanges(context, wallMs).decide(c.change());
       case Command.UpdateMirroredPartitions c ->

@@ -71,7 +71,7 @@ public sealed interface MetadataRecord {
           RetentionPaused _,
           PreviousPasswordChanged _ ->
           FeatureLevel.BASE;
-      case CredentialsLinked _ -> FeatureLevel.RELEASE_0_6;
+      case CredentialsLinked _, TeamPrefixReleased _ -> FeatureLevel.RELEASE_0_6;
       case TeamMemberChanged r -> r.member().role().level();
       case TopicConfigured r -> FeatureLevel.ofSetting(r.key(), r.value());
       case ConfigChanged r -> FeatureLevel.ofSetting(r.key(), r.value());
@@ -331,6 +331,13 @@ public sealed interface MetadataRecord {
 
   @Id(77)
   record TeamMemberRemoved(String principal) implements Tagged, OfTeam {}
+
+  /**
+   * The records that were under a prefix until {@code untilMs} belong to a former team. The longest
+   * matching prefix decides, and 0 means that there was none.
+   */
+  @Id(80)
+  record TeamPrefixReleased(String prefix, long untilMs) implements Tagged, OfTeam {}
 
   /** A record that changes {@link MirrorsImage}. */
   sealed interface OfMirror {}

@@ -69,6 +69,7 @@ public final class MetadataSize {
     for (TeamMember member : image.teams().members()) {
       bytes += of(member);
     }
+    bytes += (long) image.teams().released().size() * ENTRY_BYTES;
     int ofBackup = image.backup().restored().size() + image.backup().purged().size();
     for (MetadataRecord.RemoteRangeChanged it : image.backup().remote().values()) {
       bytes += REMOTE_RANGE_BYTES + (long) it.range().sections() * TIME_SECTION_BYTES;

@@ -236,6 +236,12 @@ public final class TopicSettings {
     return replicas == 2 && minInSync == 1 && !isInternal && !TwoReplicas.requiresBoth(overrides);
   }
 
+  /** Returns whether clients may delete records, which a topic that is only compacted forbids. */
+  public boolean allowsTruncation() {
+    List<String> policy = get(TopicKeys.CLEANUP_POLICY);
+    return policy.contains("delete") || !policy.contains("compact");
+  }
+
   public boolean isOverridden(Setting<?> setting) {
     return overrides.containsKey(setting.key());
   }

@@ -21,6 +21,8 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
         PasswordAdminRequest,
         CollectDiagnostics,
         CheckPermissions,
+        PreviewChanges,
+        ExplainGroups,
         RegistryRequest,
         AdminRequest.NodeRequest,
         AdminRequest.DescribeLagHistory,

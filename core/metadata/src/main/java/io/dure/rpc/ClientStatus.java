@@ -130,6 +130,9 @@ public record ClientStatus(
       long rejected,
       String lastError,
       long lastErrorMs) {
+    /** Replaces the name of a group that the user may not describe. */
+    public static final String HIDDEN = "(hidden)";
+
     public static final Comparator<Use> BY_NAME =
         Comparator.comparing(Use::kind).thenComparing(Use::name);
 
@@ -137,6 +140,11 @@ public record ClientStatus(
       WRITE,
       READ,
       GROUP
+    }
+
+    public Use hidden() {
+      return new Use(
+          kind, HIDDEN, lastMs, bytes, records, batches, rejected, lastError, lastErrorMs);
     }
 
     Use plus(Use other) {
@@ -180,6 +188,26 @@ public record ClientStatus(
         requestsByKind,
         newFailures,
         newUses);
+  }
+
+  /** Returns this row without its totals and failures, which cover all of the client's topics. */
+  public ClientStatus onlyUses() {
+    var none = new Count(0, 0);
+    return new ClientStatus(
+        key,
+        connections,
+        lastSeenMs,
+        none,
+        none,
+        none,
+        none,
+        none,
+        none,
+        none,
+        none,
+        Map.of(),
+        List.of(),
+        uses);
   }
 
   /** Returns the sum of two rows, with the key of this one. */

@@ -1,9 +1,11 @@
 package io.dure.rpc;
 
+import io.dure.codec.Tag;
 import io.dure.metadata.team.Team;
 import io.dure.metadata.team.TeamMember;
 import io.dure.metadata.team.TeamUsage;
 import io.dure.security.Acl;
+import io.dure.text.QuotaWait;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,6 +19,7 @@ import java.util.Optional;
  * @param violations the first {@value #MAX_VIOLATIONS} rules that its topics break
  * @param topics its largest {@value #MAX_TOPICS} topics, if the request has named the team
  * @param quotas the members' own quotas
+ * @param incompleteMembers the principals that lack ACLs of their roles
  */
 public record TeamReport(
     Team team,
@@ -27,9 +30,17 @@ public record TeamReport(
     boolean isUsageComplete,
     List<Violation> violations,
     List<Topic> topics,
-    List<Quota> quotas) {
+    List<Quota> quotas,
+    @Tag(0) List<String> incompleteMembers) {
   public static final int MAX_VIOLATIONS = 100;
   public static final int MAX_TOPICS = 10_000;
+
+  /** Returns whether a quota is the team's, or that of a member. */
+  public boolean isDelayedBy(QuotaWait quota) {
+    return members.stream()
+        .map(it -> it.principal().replaceFirst("^" + Team.USER_TYPE, ""))
+        .anyMatch(it -> quota.delays(it, Optional.of(team.name())));
+  }
 
   /**
    * @param actual what the topic has instead, such as {@code replicas=1}

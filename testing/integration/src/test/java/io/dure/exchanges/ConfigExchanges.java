@@ -24,6 +24,7 @@ final class ConfigExchanges {
           "registry.enable",
           "registry.id",
           "deletion.protection",
+          "description",
           "restore.window.ms",
           "share.deliver.later.enable",
           "share.retention.bytes");

@@ -3,11 +3,14 @@ package io.dure.cli.backup;
 import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
+import io.dure.admin.TeamClient;
 import io.dure.cli.client.FailureText;
+import io.dure.cli.client.Topics;
 import io.dure.cli.terminal.Confirmation;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.ProgressLines;
 import io.dure.cli.terminal.SettingText;
+import io.dure.metadata.team.Team;
 import io.dure.model.BackupStatus;
 import io.dure.model.BackupStatus.Phase;
 import io.dure.model.BackupStatus.Restore;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -48,6 +52,12 @@ final class BackupRestoreCommand extends BackupClient {
       paramLabel = "TOPIC",
       description = "Restore only these topics; repeatable.")
   List<String> topics = new ArrayList<>();
+
+  @Option(
+      names = "--team",
+      paramLabel = "TEAM",
+      description = "Restore the topics of this team that the cluster lacks.")
+  Optional<String> team = Optional.empty();
 
   @Option(
       names = "--exclude",
@@ -95,6 +105,9 @@ final class BackupRestoreCommand extends BackupClient {
   @Override
   public Integer call() throws Exception {
     settings.replaceAll(SettingText::parse);
+    if (team.isPresent()) {
+      selectTopicsOf(team.get());
+    }
     var requested =
         new RestoreOptions(
             Optional.empty(),
@@ -109,7 +122,7 @@ final class BackupRestoreCommand extends BackupClient {
     Optional<Restore> running = last.filter(it -> it.phase() == Phase.RUNNING);
     cluster.settings().announceFallback();
     boolean hasOptions =
-        !requested.equals(RestoreOptions.CLUSTER) || source.from.or(() -> source.name).isPresent();
+        !requested.equals(RestoreOptions.CLUSTER) || source.from.isPresent() || source.isChosen();
     if (cancel) {
       if (dryRun || acceptGaps || hasOptions) {
         throw failure("--cancel cannot be combined with the options of a restore");
@@ -131,7 +144,9 @@ final class BackupRestoreCommand extends BackupClient {
         it ->
             it.options().equals(options)
                 && it.from()
-                    .equals(new PointRef(point.url(), source.name.orElse(it.from().name())));
+                    .equals(
+                        new PointRef(
+                            point.url(), source.isChosen() ? point.name() : it.from().name()));
     if (running.filter(isSame).isPresent() && !dryRun) {
       resume(running.get());
       return 0;
@@ -144,13 +159,49 @@ final class BackupRestoreCommand extends BackupClient {
     return 0;
   }
 
+  /** The topics of a running restore exist already, so a repeated command selects those again. */
+  private void selectTopicsOf(String name) throws Exception {
+    if (!topics.isEmpty() || !excluded.isEmpty() || cancel) {
+      throw failure("--team cannot be combined with --topic, --exclude or --cancel");
+    }
+    Team owner =
+        new TeamClient(cluster.connection().dureAdmin()::call)
+            .describe(name)
+            .orElseThrow(() -> failure("no such team: " + name))
+            .team();
+    status()
+        .restore()
+        .filter(it -> it.phase() == Phase.RUNNING)
+        .map(it -> it.options().topics())
+        .filter(it -> it.stream().allMatch(owner::ownsTopic))
+        .ifPresent(topics::addAll);
+    if (!topics.isEmpty()) {
+      return;
+    }
+    PointRef point = source.point(this, source.backup(this, true));
+    var contents = send(new BackupAdminRequest.DescribeRestorePoint(point));
+    try (Admin admin = cluster.connection().admin()) {
+      Set<String> existing = Topics.names(admin);
+      Stream.concat(
+              contents.topics().stream().map(it -> it.name()), contents.unavailable().stream())
+          .filter(it -> owner.ownsTopic(it) && !existing.contains(it))
+          .sorted()
+          .forEach(topics::add);
+    }
+    if (topics.isEmpty()) {
+      throw failure(
+          "point %s has no topic of team %s that the cluster lacks; restore an existing one with --topic and --as"
+              .formatted(point.name(), name));
+    }
+  }
+
   /**
    * The topics that an incomplete point lacks are gaps, which a restore accepts by excluding them.
    * That requires the point's name, because an earlier point may have them.
    */
   private RestoreOptions acceptingOmissions(RestoreOptions options, PointRef point)
       throws Exception {
-    if (!acceptGaps || source.name.isEmpty() || !topics.isEmpty()) {
+    if (!acceptGaps || !source.isChosen() || !topics.isEmpty()) {
       return options;
     }
     List<String> omitted = send(new BackupAdminRequest.DescribeRestorePoint(point)).unavailable();

@@ -5,7 +5,10 @@ import io.dure.model.PointRef;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupAdminRequest.ClusterBackup;
 import io.dure.text.ProgramName;
+import io.dure.text.TimeExpression;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -24,6 +27,17 @@ final class PointOptions {
       paramLabel = "NAME",
       description = "Restore point (default: the newest).")
   Optional<String> name = Optional.empty();
+
+  @Option(
+      names = "--at",
+      paramLabel = "TIME",
+      description = "Use the newest restore point up to this time, such as 2h or 2026-01-31T08:00.")
+  Optional<String> time = Optional.empty();
+
+  /** Returns whether the user has chosen a point. */
+  boolean isChosen() {
+    return name.isPresent() || time.isPresent();
+  }
 
   /**
    * Prefers the cluster's own backup if {@code wantsOwn}, and otherwise ignores it unless named.
@@ -56,13 +70,35 @@ final class PointOptions {
   }
 
   PointRef point(BackupClient client, ClusterBackup backup) {
-    String chosen = name.orElse(backup.points().getLast().name());
+    if (name.isPresent() && time.isPresent()) {
+      throw client.failure("use only one of --point and --at");
+    }
+    String chosen =
+        name.or(() -> time.map(it -> newestUntil(it, backup)))
+            .orElse(backup.points().getLast().name());
     if (backup.points().stream().noneMatch(it -> it.name().equals(chosen))) {
       throw client.failure(
           "%s has no point '%s'; %s backup list shows the points"
               .formatted(backup.url(), chosen, ProgramName.DURE));
     }
     return new PointRef(backup.url(), chosen);
+  }
+
+  private static String newestUntil(String time, ClusterBackup backup) {
+    long untilMs;
+    try {
+      untilMs = TimeExpression.parse(time, System.currentTimeMillis(), ZoneId.systemDefault());
+    } catch (IllegalArgumentException e) {
+      throw new CommandException(String.valueOf(e.getMessage()));
+    }
+    return backup.points().reversed().stream()
+        .filter(it -> it.timeMs() <= untilMs)
+        .findFirst()
+        .orElseThrow(() ->
+            new CommandException(
+                "there is no restore point up to %s; the oldest is %s"
+                    .formatted(Instant.ofEpochMilli(untilMs), backup.points().getFirst().name())))
+        .name();
   }
 
   private static String url(String location) {

@@ -1,28 +1,24 @@
 package io.dure.cli.client;
 
+import io.dure.admin.AclText;
 import io.dure.admin.Grant;
 import io.dure.cli.terminal.CommandException;
 import io.dure.metadata.team.Team;
-import io.dure.security.Acl;
 import io.dure.security.AclOperation;
-import io.dure.security.PatternType;
 import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
-import io.dure.text.PrintableText;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * Parses and formats the parts of an ACL in command line syntax: {@code billing}, {@code
- * describe-configs}, {@code topic orders*}.
+ * Parses the parts of an ACL in command line syntax: {@code billing}, {@code describe-configs},
+ * {@code topic orders*}.
  */
 public final class AclSyntax {
   /** The prefix of a user principal. */
   public static final String USER_TYPE = Team.USER_TYPE;
-
-  private static final String ALL = ResourcePattern.ANY_NAME;
 
   private AclSyntax() {}
 
@@ -34,19 +30,8 @@ public final class AclSyntax {
     return Grant.isPrincipal(user) ? user : USER_TYPE + user;
   }
 
-  public static String user(String principal) {
-    if (principal.equals(Acl.EVERYONE)) {
-      return "all users";
-    }
-    return principal.startsWith(USER_TYPE) ? principal.substring(USER_TYPE.length()) : principal;
-  }
-
-  public static String word(Enum<?> constant) {
-    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
-
   private static String words(List<? extends Enum<?>> constants) {
-    return constants.stream().map(AclSyntax::word).collect(Collectors.joining(", "));
+    return constants.stream().map(AclText::word).collect(Collectors.joining(", "));
   }
 
   /** Parses an operation. Fails if the operation is not valid for the resource type. */
@@ -60,7 +45,7 @@ public final class AclSyntax {
         .orElseThrow(() ->
             new CommandException(
                 "invalid operation '%s' for resource type %s; valid operations: %s, all"
-                    .formatted(word, word(type), words(type.operations()))));
+                    .formatted(word, AclText.word(type), words(type.operations()))));
   }
 
   public static ResourceType type(String word) {
@@ -81,7 +66,8 @@ public final class AclSyntax {
   public static ResourcePattern pattern(ResourceType type, String name) {
     ResourcePattern pattern = Grant.pattern(type, name);
     if (pattern.name().isEmpty()) {
-      throw new CommandException("a " + word(type) + " name is required; use '*' to match all");
+      throw new CommandException(
+          "a " + AclText.word(type) + " name is required; use '*' to match all");
     }
     if (Grant.isInvalidTopic(pattern)) {
       throw new CommandException(
@@ -90,41 +76,5 @@ public final class AclSyntax {
               .formatted(name));
     }
     return pattern;
-  }
-
-  /** Returns whether the pattern matches exactly one resource. */
-  public static boolean matchesSingleResource(ResourcePattern pattern) {
-    return pattern.patternType() == PatternType.LITERAL && !pattern.name().equals(ALL);
-  }
-
-  public static String resource(ResourcePattern pattern) {
-    if (pattern.type() == ResourceType.CLUSTER) {
-      return "the cluster";
-    }
-    String type = word(pattern.type());
-    return switch (pattern.patternType()) {
-      case LITERAL ->
-          matchesSingleResource(pattern) ? type + " " + pattern.name() : "every " + type;
-      case PREFIXED -> type + " " + pattern.name() + ALL;
-    };
-  }
-
-  /** Formats an ACL as a one-line sentence, such as {@code billing may read topic orders}. */
-  public static String describe(Acl rule) {
-    String deed = word(rule.operation());
-    return PrintableText.escape(
-        user(rule.principal())
-            + switch (rule.permission()) {
-              case ALLOW ->
-                  " may "
-                      + (rule.operation() == AclOperation.ALL ? "perform any operation on" : deed);
-              case DENY ->
-                  rule.operation() == AclOperation.ALL
-                      ? " may not perform any operation on"
-                      : " may not " + deed;
-            }
-            + " "
-            + resource(rule.resource())
-            + (rule.host().equals(Acl.ANY_HOST) ? "" : " from " + rule.host()));
   }
 }

@@ -2,12 +2,19 @@ package io.dure.cli.client;
 
 import static io.dure.text.Json.object;
 
+import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Confirmation;
 import io.dure.cli.terminal.SettingWarnings;
 import io.dure.cli.terminal.StandardStreams;
+import io.dure.cli.terminal.TerminalOutput;
+import io.dure.rpc.Consequence;
+import io.dure.rpc.ProposedChange;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /**
@@ -16,6 +23,8 @@ import picocli.CommandLine.Option;
  * or freeing a disk; it can look first with {@code --dry-run}.
  */
 public final class Consequences {
+  private static final int MAX_SHOWN = 50;
+
   @Option(names = "--dry-run", description = "Show the lasting consequences, and change nothing.")
   boolean isDryRun;
 
@@ -24,6 +33,56 @@ public final class Consequences {
 
   public boolean isDryRun() {
     return isDryRun;
+  }
+
+  public boolean isConfirmed() {
+    return yes;
+  }
+
+  /** Previews changes, and then acts like {@link #confirm(ClusterOptions, List)}. */
+  public boolean review(ClusterOptions cluster, List<? extends ProposedChange> changes)
+      throws IOException, InterruptedException {
+    return confirm(cluster, warnings(Previews.of(cluster, changes)));
+  }
+
+  /** Calls {@link #warnings(List, boolean)}. A dry run fails where the change would. */
+  public List<String> warnings(List<Consequence> preview) {
+    return warnings(preview, isDryRun);
+  }
+
+  /**
+   * Prints the notes of a preview, and returns its losses and warnings. It omits the changes that
+   * the user may not make, which the brokers will reject.
+   */
+  public static List<String> warnings(List<Consequence> preview, boolean failsAtObstacle) {
+    List<String> obstacles = texts(preview, Set.of(Consequence.Kind.OBSTACLE));
+    if (failsAtObstacle && !obstacles.isEmpty()) {
+      throw new CommandException(String.join("\n", obstacles) + "\nNo changes were made.");
+    }
+    Set<Integer> denied =
+        preview.stream()
+            .filter(Previews::isDenial)
+            .map(Consequence::change)
+            .collect(Collectors.toSet());
+    List<Consequence> rest = preview.stream().filter(it -> !denied.contains(it.change())).toList();
+    texts(rest, Set.of(Consequence.Kind.NOTE))
+        .forEach(it -> TerminalOutput.standardError().line("note: " + it));
+    return texts(rest, Set.of(Consequence.Kind.LOSS, Consequence.Kind.WARNING));
+  }
+
+  private static List<String> texts(List<Consequence> preview, Set<Consequence.Kind> kinds) {
+    List<String> all =
+        preview.stream()
+            .filter(it -> kinds.contains(it.kind()))
+            .map(Previews::text)
+            .distinct()
+            .toList();
+    return all.size() <= MAX_SHOWN
+        ? all
+        : Stream.concat(
+                all.stream().limit(MAX_SHOWN),
+                Stream.of("and " + (all.size() - MAX_SHOWN) + " more"))
+            .toList();
   }
 
   /**

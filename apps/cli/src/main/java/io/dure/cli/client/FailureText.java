@@ -99,6 +99,7 @@ public final class FailureText {
       case FileSystemException e when e.getReason() == null -> message + ": " + kind(e);
       default ->
           message
+              .replaceAll("CoordinatorKey\\(idValue='?(.*?)'?, type=\\w+\\)", "$1")
               .replaceFirst("Not a number of type (SHORT|INT|LONG)$", "Expected an integer")
               .replaceFirst("Not a number of type DOUBLE$", "Expected a number");
     };

@@ -25,13 +25,9 @@ public final class FullTeam {
         .map(it -> FindingTexts.ENGLISH.description(it) + "\n" + FindingTexts.ENGLISH.remedy(it));
   }
 
-  /** Returns the topics of the full teams that the user may see. */
-  public static List<String> among(ClusterOptions cluster, List<String> topics)
-      throws InterruptedException {
-    List<TeamReport> full = teams(cluster).stream().filter(it -> finding(it).isPresent()).toList();
-    return topics.stream()
-        .filter(topic -> full.stream().anyMatch(it -> it.team().ownsTopic(topic)))
-        .toList();
+  /** Returns whether the user can see any team. */
+  static boolean seesAny(ClusterOptions cluster) throws InterruptedException {
+    return !teams(cluster).isEmpty();
   }
 
   private static Optional<Finding> finding(TeamReport team) {

@@ -1,8 +1,8 @@
 package io.dure.cli.client;
 
+import io.dure.admin.AclText;
 import io.dure.rpc.CheckPermissions;
 import io.dure.rpc.CheckPermissions.Item;
-import io.dure.security.ResourceType;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -38,7 +38,7 @@ public final class OwnPermissions {
   public static void require(ClusterOptions cluster, Collection<Item> wanted)
       throws ExecutionException, InterruptedException {
     List<String> lacking =
-        missing(cluster, wanted).orElse(Set.of()).stream().map(OwnPermissions::describe).toList();
+        missing(cluster, wanted).orElse(Set.of()).stream().map(AclText::describe).toList();
     if (!lacking.isEmpty()) {
       throw new AuthorizationException(
           "no changes were made, because the command requires " + String.join(", ", lacking));
@@ -49,14 +49,5 @@ public final class OwnPermissions {
   public static boolean hasAll(ClusterOptions cluster, Collection<Item> wanted)
       throws ExecutionException, InterruptedException {
     return missing(cluster, wanted).filter(Set::isEmpty).isPresent();
-  }
-
-  /** Returns a text such as {@code READ on topic orders}. */
-  public static String describe(Item item) {
-    return item.operation()
-        + " on "
-        + (item.type() == ResourceType.CLUSTER
-            ? "the cluster"
-            : AclSyntax.word(item.type()) + " " + item.name());
   }
 }

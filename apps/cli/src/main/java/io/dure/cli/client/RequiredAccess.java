@@ -2,15 +2,22 @@ package io.dure.cli.client;
 
 import static io.dure.text.ProgramName.DURE;
 
+import io.dure.admin.AclText;
 import io.dure.admin.Grant;
+import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.CommandWords;
+import io.dure.rpc.CheckPermissions.Item;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine;
 
 /**
@@ -54,11 +61,29 @@ public record RequiredAccess(ClusterOptions cluster, List<String> grants, List<S
   /** Returns the permissions for one operation on each of the given resources. */
   public static RequiredAccess to(
       ClusterOptions cluster, AclOperation operation, ResourceType type, List<String> names) {
-    String words = AclSyntax.word(operation) + " " + AclSyntax.word(type);
+    String words = AclText.word(operation) + " " + AclText.word(type);
     return new RequiredAccess(
         cluster,
         names.stream().map(name -> grant(words, name)).toList(),
         type == ResourceType.TOPIC ? names : List.of());
+  }
+
+  /** Returns those of the permissions that the user lacks, or all if that is unknown. */
+  public static RequiredAccess missing(ClusterOptions cluster, List<Item> wanted) {
+    Collection<Item> lacking = wanted;
+    try {
+      lacking = OwnPermissions.missing(cluster, wanted).orElse(new LinkedHashSet<>(wanted));
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | KafkaException | CommandException _) {
+      // The failure that is being explained may concern this request too.
+    }
+    return new RequiredAccess(
+        cluster,
+        lacking.stream()
+            .map(it ->
+                grant(AclText.word(it.operation()) + " " + AclText.word(it.type()), it.name()))
+            .toList());
   }
 
   /** Returns a grant such as {@code --read orders} or {@code create topic orders}. */
@@ -81,7 +106,20 @@ public record RequiredAccess(ClusterOptions cluster, List<String> grants, List<S
             grants.stream()
                 .map(grant -> "  %s acl add %s %s%n".formatted(DURE, user, grant))
                 .collect(Collectors.joining()),
-            list);
+            list + sharingAdvice(user));
+  }
+
+  private String sharingAdvice(String user) {
+    try {
+      return grants.stream().anyMatch(it -> it.matches("(--(read|write)|(read|write) topic) .*"))
+              && FullTeam.seesAny(cluster)
+          ? "%nThe owner of another team can share its topics with: %s team share TEAM %s --read TOPIC"
+              .formatted(DURE, user)
+          : "";
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return "";
+    }
   }
 
   /**

@@ -2,11 +2,11 @@ package io.dure.cli.client;
 
 import static io.dure.text.ProgramName.DURE;
 
+import io.dure.admin.DeadLetterSetup;
 import io.dure.admin.Position;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.CommandWords;
-import io.dure.cli.terminal.Plural;
-import io.dure.config.ShareGroupKeys;
+import io.dure.config.ShareKeys;
 import io.dure.rpc.CheckPermissions.Item;
 import io.dure.security.AclOperation;
 import io.dure.text.SimilarName;
@@ -37,10 +37,6 @@ import org.apache.kafka.common.errors.GroupNotEmptyException;
 /** Looks up share groups, which the command line calls queues, and sets their start offsets. */
 public final class ShareGroups {
   public static final String OFFSET_RESET = "share.auto.offset.reset";
-
-  /** The consequence of removing a queue's dead-letter topic from its settings. */
-  public static final String NO_DEAD_LETTERS =
-      "records that are rejected will no longer be kept as dead letters";
 
   private ShareGroups() {}
 
@@ -153,16 +149,6 @@ public final class ShareGroups {
     return lags;
   }
 
-  /** Describes what is lost if a queue stops reading a topic in which it has this lag. */
-  public static Optional<String> forgotten(String topic, Optional<Long> lag) {
-    String records =
-        lag.map(it -> Plural.count(it, "unfinished record"))
-            .orElse("an unknown number of unfinished records");
-    return lag.equals(Optional.of(0L))
-        ? Optional.empty()
-        : Optional.of("forgets %s in %s".formatted(records, topic));
-  }
-
   /** Returns the permissions that {@link #start} requires. */
   public static List<Item> toStart(String group, Collection<String> topics) {
     var permissions = new ArrayList<>(List.of(Item.onGroup(AclOperation.READ, group)));
@@ -170,18 +156,14 @@ public final class ShareGroups {
     return permissions;
   }
 
-  /** Returns the permissions that the author of a queue's dead letters requires. */
-  public static List<Item> toWriteDeadLetters(
-      Map<String, String> settings, Collection<String> topics) {
-    String target = ShareGroupKeys.DEAD_LETTER_TOPIC.get(settings);
-    if (target.isEmpty()) {
-      return List.of();
-    }
-    var permissions = new ArrayList<>(List.of(Item.onTopic(AclOperation.WRITE, target)));
-    if (ShareGroupKeys.DEAD_LETTER_COPY.get(settings)) {
-      topics.forEach(it -> permissions.add(Item.onTopic(AclOperation.READ, it)));
-    }
-    return permissions;
+  /**
+   * Returns the brokers' rule for dead-letter topics, or the default if the user may not read it.
+   */
+  public static DeadLetterSetup deadLetterSetup(Admin admin, int timeoutMs)
+      throws InterruptedException {
+    return OptionalDetails.brokerSetting(admin, ShareKeys.DEAD_LETTER_PREFIX.key(), timeoutMs)
+        .map(DeadLetterSetup::new)
+        .orElse(DeadLetterSetup.DEFAULT);
   }
 
   /** Returns those of the topics in which the group has no start offset. */

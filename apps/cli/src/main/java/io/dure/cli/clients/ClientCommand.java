@@ -2,8 +2,11 @@ package io.dure.cli.clients;
 
 import static io.dure.text.Json.object;
 
+import io.dure.admin.TeamClient;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.FullTeam;
+import io.dure.cli.client.GroupExplanation;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
@@ -15,9 +18,14 @@ import io.dure.rpc.ClientAdminRequest.Scope;
 import io.dure.rpc.ClientAdminRequest.Selection;
 import io.dure.rpc.ClientStatus;
 import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -151,12 +159,48 @@ public final class ClientCommand {
         for (ClientStatus client : found.clients()) {
           ClientView.describe(TerminalOutput.standard(), client);
         }
+        limits(found.clients()).forEach(TerminalOutput.standard()::line);
       }
       ClientView.reportGaps(found, "raise --limit, or narrow the selection");
       if (found.clients().isEmpty()) {
         throw new CommandException(none());
       }
       return 0;
+    }
+
+    /**
+     * Names the quotas that delay these clients, and the storage limits that reject their writes.
+     */
+    private Set<String> limits(List<ClientStatus> clients)
+        throws ExecutionException, InterruptedException {
+      Set<String> lines = new LinkedHashSet<>();
+      List<ClientStatus.Key> delayed =
+          clients.stream()
+              .filter(it -> it.throttledMs().total() > 0)
+              .map(ClientStatus::key)
+              .toList();
+      if (!delayed.isEmpty()) {
+        Map<String, String> teams = new HashMap<>();
+        new TeamClient(cluster.connection().dureAdmin()::call)
+            .list()
+            .forEach(team -> team.members().forEach(it -> teams.put(it.principal(), it.team())));
+        GroupExplanation.quotas(cluster).stream()
+            .filter(quota ->
+                delayed.stream()
+                    .anyMatch(it ->
+                        quota.delays(it.user(), Optional.ofNullable(teams.get(it.principal())))))
+            .forEach(it -> lines.add(GroupExplanation.line(it)));
+      }
+      for (String topic :
+          clients.stream()
+              .flatMap(it -> it.failures().stream())
+              .filter(it -> it.error().equals("KAFKA_STORAGE_ERROR"))
+              .map(ClientStatus.Failure::topic)
+              .distinct()
+              .toList()) {
+        FullTeam.explain(cluster, topic).ifPresent(it -> it.lines().forEach(lines::add));
+      }
+      return lines;
     }
   }
 

@@ -7,8 +7,8 @@ import io.dure.admin.RecordLoss;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.Consequences;
 import io.dure.cli.client.FailureText;
+import io.dure.cli.client.Previews;
 import io.dure.cli.client.RequiredAccess;
-import io.dure.cli.client.ShareGroups;
 import io.dure.cli.client.TopicNames;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
@@ -20,8 +20,8 @@ import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.config.NodeKeys;
 import io.dure.config.Setting;
 import io.dure.config.Settings;
-import io.dure.config.ShareGroupKeys;
 import io.dure.config.TopicKeys;
+import io.dure.rpc.Consequence;
 import io.dure.security.AclOperation;
 import io.dure.text.Json;
 import java.util.ArrayList;
@@ -243,15 +243,10 @@ public final class ConfigCommand {
                       + ": "
                       + String.join(", ", names));
         }
-        Map<String, RecordLoss> losses =
-            new RetentionPreview(target, example.views(), _ -> changes)
-                .estimate(admin, names, cluster)
-                .losses();
-        List<String> lasting = new ArrayList<>(RetentionPreview.warnings(losses));
-        lasting.addAll(ShorterPeriods.of(target, example.views(), changes));
-        if (example.endsDeadLetters(changes)) {
-          lasting.add(ShareGroups.NO_DEAD_LETTERS);
-        }
+        List<Consequence> preview =
+            Previews.of(cluster, target.proposals(names, Previews.settings(changes)));
+        Map<String, RecordLoss> losses = RecordLoss.byTopic(preview);
+        List<String> lasting = consequences.warnings(preview);
         if (topics.isRegex || consequences.isDryRun() || !lasting.isEmpty()) {
           alter(admin, target.kind(), names, changes, true); // a rejected change loses nothing
         }
@@ -419,15 +414,6 @@ public final class ConfigCommand {
     boolean isTopicOfDure() {
       return target.kind() == ConfigTarget.Kind.TOPIC
           && views.stream().anyMatch(view -> view.key().equals(TopicKeys.DURABILITY.key()));
-    }
-
-    boolean endsDeadLetters(List<AlterConfigOp> changes) {
-      String key = ShareGroupKeys.DEAD_LETTER_TOPIC.key();
-      return views.stream().anyMatch(it -> it.key().equals(key) && !it.value().isEmpty())
-          && changes.stream()
-              .map(AlterConfigOp::configEntry)
-              .anyMatch(
-                  it -> it.name().equals(key) && (it.value() == null || it.value().isBlank()));
     }
 
     /** Returns a warning for each key that names a listener that the broker does not have. */

@@ -2,16 +2,18 @@ package io.dure.cli.config;
 
 import static io.dure.text.ProgramName.DURE;
 
-import io.dure.cli.client.AclSyntax;
+import io.dure.admin.AclText;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.terminal.CommandException;
 import io.dure.config.Scope;
+import io.dure.rpc.ProposedChange;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
@@ -73,13 +75,31 @@ record ConfigTarget(Kind kind, String name) {
     return new ConfigTarget(kind, kind == Kind.BROKER && name.equals(ALL_BROKERS) ? "" : name);
   }
 
+  /** Returns the changes that give these settings to the named resources of this kind. */
+  List<ProposedChange> proposals(List<String> names, Map<String, Optional<String>> settings) {
+    return names.stream()
+        .<ProposedChange>mapMulti((each, changes) -> {
+          switch (kind) {
+            case TOPIC -> changes.accept(new ProposedChange.ConfigureTopic(each, settings));
+            case GROUP -> changes.accept(new ProposedChange.ConfigureGroup(each, settings));
+            case BROKER ->
+                changes.accept(
+                    new ProposedChange.ConfigureBrokers(
+                        Optional.of(each).filter(it -> !it.isEmpty()).map(Integer::valueOf),
+                        settings));
+            case CLIENT_METRICS -> {}
+          }
+        })
+        .toList();
+  }
+
   /** Returns the permission for an operation on the settings of this target. */
   RequiredAccess access(ClusterOptions cluster, AclOperation operation) {
     return switch (kind) {
       case TOPIC -> RequiredAccess.to(cluster, operation, ResourceType.TOPIC, List.of(name));
       case GROUP -> RequiredAccess.to(cluster, operation, ResourceType.GROUP, List.of(name));
       case BROKER, CLIENT_METRICS ->
-          new RequiredAccess(cluster, List.of(AclSyntax.word(operation) + " cluster"));
+          new RequiredAccess(cluster, List.of(AclText.word(operation) + " cluster"));
     };
   }
 

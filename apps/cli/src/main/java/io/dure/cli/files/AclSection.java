@@ -2,11 +2,13 @@ package io.dure.cli.files;
 
 import static io.dure.text.Json.object;
 
+import io.dure.admin.AclText;
 import io.dure.admin.Grant;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.files.Change.Action;
 import io.dure.cli.security.AclView;
 import io.dure.cli.terminal.CommandException;
+import io.dure.rpc.ProposedChange;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.PatternType;
@@ -68,7 +70,7 @@ final class AclSection {
           String principal = AclSyntax.principal(item.required("user").text());
           String host = item.get("from").map(Yaml::text).orElse(Acl.ANY_HOST);
           for (PermissionType permission : PermissionType.values()) {
-            for (Yaml word : item.items(AclSyntax.word(permission))) {
+            for (Yaml word : item.items(AclText.word(permission))) {
               AclOperation operation = word.parse(it -> constant(AclOperation.values(), it));
               resources.forEach(
                   it -> add(new Acl(it, principal, host, operation, permission), item.at()));
@@ -78,7 +80,7 @@ final class AclSection {
   }
 
   private static String key(ResourceType type) {
-    return type == ResourceType.USER ? "on-user" : AclSyntax.word(type);
+    return type == ResourceType.USER ? "on-user" : AclText.word(type);
   }
 
   private static ResourcePattern resource(ResourceType type, Yaml name, Optional<Yaml> pattern) {
@@ -93,13 +95,13 @@ final class AclSection {
 
   static <E extends Enum<E>> E constant(E[] constants, String word) {
     return Stream.of(constants)
-        .filter(it -> AclSyntax.word(it).equalsIgnoreCase(word.replace('_', '-')))
+        .filter(it -> AclText.word(it).equalsIgnoreCase(word.replace('_', '-')))
         .findFirst()
         .orElseThrow(() ->
             new CommandException(
                 "expected one of %s, but got %s"
                     .formatted(
-                        Stream.of(constants).map(AclSyntax::word).collect(Collectors.joining(", ")),
+                        Stream.of(constants).map(AclText::word).collect(Collectors.joining(", ")),
                         word)));
   }
 
@@ -166,7 +168,7 @@ final class AclSection {
 
   private Change change(Plan plan, Action action, Acl acl, Location at)
       throws ExecutionException, InterruptedException {
-    Change change = plan.add(action, "acl", AclSyntax.describe(acl), at);
+    Change change = plan.add(action, "acl", AclText.describe(acl), at);
     boolean isOwnShare = action == Action.CREATE && plan.state.isSelf(acl.principal());
     boolean isForOneUser =
         !acl.principal().equals(Acl.EVERYONE) && !acl.principal().equals(ANONYMOUS);
@@ -178,6 +180,8 @@ final class AclSection {
                 : Optional.of(
                     "an owner can only share topics with another user, for reading or writing; any other ACL requires ALTER on the cluster"));
     (change.isRemoval() ? removed : added).put(acl, change);
+    change.parts.add(
+        change.isRemoval() ? new ProposedChange.RemoveAcl(acl) : new ProposedChange.AddAcl(acl));
     return change;
   }
 
@@ -212,13 +216,13 @@ final class AclSection {
     for (Acl acl : acls) {
       var row =
           new Acl(acl.resource(), acl.principal(), acl.host(), AclOperation.ALL, acl.permission());
-      operations.computeIfAbsent(row, _ -> new ArrayList<>()).add(AclSyntax.word(acl.operation()));
+      operations.computeIfAbsent(row, _ -> new ArrayList<>()).add(AclText.word(acl.operation()));
     }
     operations.forEach((acl, words) -> {
       ResourcePattern resource = acl.resource();
 
       Map<String, Object> item =
-          object("user", user(acl.principal()), AclSyntax.word(acl.permission()), words);
+          object("user", user(acl.principal()), AclText.word(acl.permission()), words);
       if (Grant.pattern(resource.type(), name(resource)).equals(resource)) {
         item.put(
             key(resource.type()),
@@ -229,7 +233,7 @@ final class AclSection {
                 key(resource.type()),
                 resource.name(),
                 "pattern",
-                AclSyntax.word(resource.patternType())));
+                AclText.word(resource.patternType())));
       }
       if (!acl.host().equals(Acl.ANY_HOST)) {
         item.put("from", acl.host());

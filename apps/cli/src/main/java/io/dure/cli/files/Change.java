@@ -2,13 +2,15 @@ package io.dure.cli.files;
 
 import static io.dure.text.Json.object;
 
-import io.dure.cli.client.AclSyntax;
+import io.dure.admin.AclText;
 import io.dure.cli.terminal.CommandException;
+import io.dure.rpc.ProposedChange;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.stream.Collectors;
 
 /** A difference between the files and the cluster, and what resolving it would cause. */
@@ -36,7 +38,10 @@ final class Change {
   final Location at;
 
   final List<Field> fields = new ArrayList<>();
-  final List<String> consequences = new ArrayList<>();
+  final SequencedSet<String> consequences = new LinkedHashSet<>();
+
+  /** The parts of the change that a broker previews. */
+  final List<ProposedChange> parts = new ArrayList<>();
 
   /** The reasons why the change cannot be made. */
   final List<CommandException> obstacles = new ArrayList<>();
@@ -100,16 +105,26 @@ final class Change {
 
   Map<String, Object> json() {
     return object(
-        "action", AclSyntax.word(action),
-        "kind", kind,
-        "name", name,
-        "file", at.file().toString(),
-        "line", at.line(),
-        "fields", fields,
-        "consequences", consequences,
-        "loss", isLoss,
-        "errors", obstacles.stream().map(Throwable::getMessage).toList(),
-        "applied", isApplied);
+        "action",
+        AclText.word(action),
+        "kind",
+        kind,
+        "name",
+        name,
+        "file",
+        at.file().toString(),
+        "line",
+        at.line(),
+        "fields",
+        fields,
+        "consequences",
+        List.copyOf(consequences),
+        "loss",
+        isLoss,
+        "errors",
+        obstacles.stream().map(Throwable::getMessage).toList(),
+        "applied",
+        isApplied);
   }
 
   @Override

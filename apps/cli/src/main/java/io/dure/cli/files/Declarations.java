@@ -92,8 +92,7 @@ final class Declarations {
     queues.compare(plan, topics);
     plan.problems.requireNone();
     TeamRules.check(plan, teams, topics);
-    AccessLosses.add(plan, acls, users);
-
+    plan.preview();
     return plan;
   }
 

@@ -1,10 +1,12 @@
 package io.dure.cli.files;
 
+import io.dure.admin.AclText;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.files.Change.Action;
 import io.dure.metadata.team.TeamChange;
 import io.dure.metadata.team.TeamMember;
 import io.dure.metadata.team.TeamRole;
+import io.dure.rpc.ProposedChange;
 import io.dure.security.Acl;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -67,7 +69,7 @@ final class MemberSection {
     Declared first = declared.putIfAbsent(principal, member);
     if (first != null) {
       throw role.at()
-          .error("%s already has a role at %s".formatted(AclSyntax.user(principal), first.at()));
+          .error("%s already has a role at %s".formatted(AclText.user(principal), first.at()));
     }
   }
 
@@ -110,7 +112,7 @@ final class MemberSection {
       plan.ownership
           .of("users", prefix)
           .or(() -> plan.ownership.of("members", prefix))
-          .filter(_ -> !plan.ownership.isIgnored(AclSyntax.user(member.principal())))
+          .filter(_ -> !plan.ownership.isIgnored(AclText.user(member.principal())))
           .ifPresent(at -> owned.put(member.principal(), at));
       plan.ownership.of("users", prefix).ifPresent(_ -> ownedUsers.add(member.principal()));
     }
@@ -134,7 +136,7 @@ final class MemberSection {
           before == null ? Action.CREATE : after == null ? Action.REMOVE : Action.UPDATE;
       Location at =
           declaration == null ? Objects.requireNonNull(owned.get(principal)) : declaration.at();
-      Change change = plan.add(action, "member", AclSyntax.user(principal), at);
+      Change change = plan.add(action, "member", AclText.user(principal), at);
       change.fields.addAll(Change.differences(fields(before), fields(after)));
       if (isSame) {
         change.consequences.add("restores missing ACLs of its role");
@@ -161,24 +163,35 @@ final class MemberSection {
           acls.removed.put(acl, change);
         }
       }
+      List<TeamChange> requests = requests(before, after);
+      requests.forEach(it -> change.parts.add(new ProposedChange.AlterTeam(it)));
+      kept.forEach(it -> change.parts.add(new ProposedChange.AddAcl(it)));
       boolean mayRestrictSelf =
           before != null && !isSame && plan.state.isSelf(principal) && plan.includes(change);
       (mayRestrictSelf ? ownRole : after == null ? removals : additions)
-          .add(change, () -> apply(plan.state, before, after, kept));
+          .add(change, () -> apply(plan.state, requests, kept));
     }
+  }
+
+  private static List<TeamChange> requests(
+      @Nullable TeamMember before, @Nullable TeamMember after) {
+    List<TeamChange> requests = new ArrayList<>();
+    if (before != null && (after == null || !after.team().equals(before.team()))) {
+      requests.add(new TeamChange.RemoveMember(before.team(), before.principal()));
+    }
+    if (after != null) {
+      requests.add(new TeamChange.AddMember(after.team(), after.principal(), after.role()));
+    }
+    return requests;
   }
 
   /**
    * @param kept the ACLs of the former role that the files also declare themselves
    */
-  private static void apply(
-      ClusterState state, @Nullable TeamMember before, @Nullable TeamMember after, List<Acl> kept)
+  private static void apply(ClusterState state, List<TeamChange> requests, List<Acl> kept)
       throws ExecutionException, InterruptedException {
-    if (before != null && (after == null || !after.team().equals(before.team()))) {
-      state.teams().change(new TeamChange.RemoveMember(before.team(), before.principal()));
-    }
-    if (after != null) {
-      state.teams().change(new TeamChange.AddMember(after.team(), after.principal(), after.role()));
+    for (TeamChange request : requests) {
+      state.teams().change(request);
     }
     if (!kept.isEmpty()) {
       var results = state.addAcls(kept);

@@ -1,10 +1,15 @@
 package io.dure.cli.files;
 
+import io.dure.admin.AclText;
 import io.dure.cli.client.OwnPermissions;
+import io.dure.cli.client.Previews;
 import io.dure.rpc.CheckPermissions.Item;
+import io.dure.rpc.Consequence;
 import io.dure.rpc.OwnedTeam;
+import io.dure.rpc.ProposedChange;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -132,6 +137,35 @@ final class Plan {
         });
   }
 
+  /** Adds the consequences of all changes that this run makes, which a broker judges together. */
+  void preview() throws InterruptedException {
+    List<Change> owners = new ArrayList<>();
+    List<ProposedChange> parts = new ArrayList<>();
+    changes.stream()
+        .filter(this::includes)
+        .sorted(
+            Comparator.comparing(Change::isRemoval)
+                .thenComparing(it -> it.isRemoval() && it.kind.equals("team")))
+        .forEach(change ->
+            change.parts.forEach(it -> {
+              owners.add(change);
+              parts.add(it);
+            }));
+    for (Consequence each : Previews.of(state.cluster, parts)) {
+      Change change = owners.get(each.change());
+      String text = Previews.text(each);
+      if (each.kind() == Consequence.Kind.OBSTACLE) {
+        if (!Previews.isDenial(each) || (mode != Mode.SHOW && change.obstacles.isEmpty())) {
+          change.reject(text);
+        }
+      } else if (each.kind() == Consequence.Kind.LOSS) {
+        change.loses(text);
+      } else {
+        change.consequences.add(text);
+      }
+    }
+  }
+
   /** Sends the validate-only requests, and adds their rejections to the changes. */
   void validate() throws ExecutionException, InterruptedException {
     checkPermissions();
@@ -158,7 +192,7 @@ final class Plan {
     required.forEach((change, permissions) ->
         permissions.stream()
             .filter(missing.get()::contains)
-            .forEach(it -> change.reject("the change requires " + OwnPermissions.describe(it))));
+            .forEach(it -> change.reject("the change requires " + AclText.describe(it))));
   }
 
   /** Fails if a change cannot be made. A plan only shows why a removal could not. */

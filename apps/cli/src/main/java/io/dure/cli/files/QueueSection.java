@@ -2,10 +2,11 @@ package io.dure.cli.files;
 
 import static io.dure.text.Json.object;
 
+import io.dure.admin.DeadLetterSetup;
 import io.dure.admin.Position;
 import io.dure.cli.client.ClusterView;
-import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.Positions;
+import io.dure.cli.client.Previews;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.ShareGroups;
 import io.dure.cli.client.Topics;
@@ -17,8 +18,8 @@ import io.dure.config.Scope;
 import io.dure.config.Setting;
 import io.dure.config.Settings;
 import io.dure.config.ShareGroupKeys;
-import io.dure.config.ShareKeys;
 import io.dure.rpc.CheckPermissions.Item;
+import io.dure.rpc.ProposedChange;
 import io.dure.security.AclOperation;
 import io.dure.text.Units;
 import java.util.List;
@@ -103,30 +104,20 @@ final class QueueSection {
     if (declared.isEmpty()) {
       return;
     }
-    String prefix =
-        OptionalDetails.brokerSetting(
-                plan.state.admin, ShareKeys.DEAD_LETTER_PREFIX.key(), plan.state.cluster.timeoutMs)
-            .orElse("dlq.");
+    DeadLetterSetup setup =
+        ShareGroups.deadLetterSetup(plan.state.admin, plan.state.cluster.timeoutMs);
     declared.forEach((name, queue) -> {
       queue.settings().putIfAbsent(START, ShareGroupKeys.EARLIEST);
-      String topic =
-          queue
-              .settings()
-              .computeIfAbsent(DEAD_LETTERS, _ -> (prefix.isEmpty() ? "dlq." : prefix) + name);
+      String topic = queue.settings().computeIfAbsent(DEAD_LETTERS, _ -> setup.defaultTopic(name));
       if (topic.isEmpty()) {
         return;
       }
       queue.settings().putIfAbsent(COPY, "true");
-      if (QueueSettingOptions.isDeadLetterName(topic, prefix) && !queue.topics().contains(topic)) {
-        topics.addDeadLetterTopic(topic, queue.at());
-      } else {
-        plan.problems.add(
-            queue
-                .at()
-                .error(
-                    "%s cannot be the dead-letter-topic; choose a topic name that starts with '%s' and that the queue does not read"
-                        .formatted(topic, prefix)));
-      }
+      setup
+          .rejection(topic, queue.topics())
+          .ifPresentOrElse(
+              it -> plan.problems.add(queue.at().error(it)),
+              () -> topics.addDeadLetterTopic(topic, queue.at()));
     });
   }
 
@@ -173,7 +164,7 @@ final class QueueSection {
                 RequiredAccess.grant("describe-configs group", name));
         plan.problems.add(each.getValue().error("queue " + name + ": " + failure));
       } else if (wanted == null) {
-        Change change = remove(plan, name, each.getValue(), actual, actual.lags().keySet());
+        Change change = remove(plan, name, each.getValue(), List.of());
         removals.add(change, () -> admin.deleteShareGroups(Set.of(name)).all().get());
       } else if (!actual.exists() && groups.contains(name)) {
         plan.problems.add(
@@ -182,7 +173,7 @@ final class QueueSection {
         update(plan, name, wanted, actual, topics, alterations, starts);
         for (String topic : actual.lags().keySet()) {
           if (!wanted.topics().contains(topic) && plan.ownership.of("queues", name).isPresent()) {
-            Change change = remove(plan, name, wanted.at(), actual, Set.of(topic));
+            Change change = remove(plan, name, wanted.at(), List.of(topic));
             change.fields.add(new Change.Field("topic", Optional.of(topic), Optional.empty()));
             plan.require(change, Item.onTopic(AclOperation.READ, topic));
             removals.add(
@@ -243,21 +234,20 @@ final class QueueSection {
     change.fields.addAll(
         Change.differences(actual.exists() ? fields(before) : Map.of(), fields(after)));
     if (!before.equals(after)) {
-      alterations.add(
-          change,
-          Alteration.of(ConfigResource.Type.GROUP, name, Change.differences(before, after)));
+      var alteration =
+          Alteration.of(ConfigResource.Type.GROUP, name, Change.differences(before, after));
+      alterations.add(change, alteration);
+      change.parts.add(
+          new ProposedChange.ConfigureGroup(name, Previews.settings(alteration.operations())));
     }
     if (Change.differences(before, after).stream().anyMatch(QueueSection::setsAuthor)) {
-      ShareGroups.toWriteDeadLetters(after, wanted.topics())
+      DeadLetterSetup.permissionsOfAuthor(after, wanted.topics())
           .forEach(it -> plan.require(change, it));
-    }
-    if (actual.exists() && before.containsKey(DEAD_LETTERS) && !after.containsKey(DEAD_LETTERS)) {
-      change.loses(ShareGroups.NO_DEAD_LETTERS);
     }
   }
 
   private static boolean setsAuthor(Change.Field field) {
-    return field.to().isPresent() && List.of(DEAD_LETTERS, COPY).contains(field.key());
+    return field.to().isPresent() && DeadLetterSetup.setsAuthor(field.key());
   }
 
   private static void start(ClusterState state, String queue, List<String> topics, String reset)
@@ -272,17 +262,12 @@ final class QueueSection {
     ShareGroups.start(state.admin, queue, Positions.resolve(state.admin, start, partitions));
   }
 
-  private static Change remove(
-      Plan plan, String name, Location at, ClusterState.Queue queue, Set<String> topics) {
+  /**
+   * @param topics empty for the whole queue
+   */
+  private static Change remove(Plan plan, String name, Location at, List<String> topics) {
     Change change = plan.add(Action.REMOVE, "queue", name, at);
-    if (queue.members() > 0) {
-      change.reject("it has active members; stop its workers first");
-    }
-    plan.require(change, Item.onGroup(AclOperation.DELETE, name));
-    for (String topic : topics) {
-      ShareGroups.forgotten(topic, queue.lags().getOrDefault(topic, Optional.empty()))
-          .ifPresent(change::loses);
-    }
+    change.parts.add(new ProposedChange.DeleteGroup(name, topics));
     return change;
   }
 

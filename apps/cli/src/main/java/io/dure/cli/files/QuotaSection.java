@@ -1,5 +1,6 @@
 package io.dure.cli.files;
 
+import io.dure.admin.AclText;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.config.QuotaKind;
 import io.dure.cli.config.QuotaTarget;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The section {@code quotas}, together with the limits in the section {@code users}. */
 final class QuotaSection {
-  static final List<String> LIMITS = Stream.of(QuotaKind.values()).map(AclSyntax::word).toList();
+  static final List<String> LIMITS = Stream.of(QuotaKind.values()).map(AclText::word).toList();
   private static final List<String> ENTITIES =
       List.of(ClientQuotaEntity.USER, ClientQuotaEntity.CLIENT_ID, ClientQuotaEntity.IP);
   private static final String DEFAULT = "*";
@@ -61,7 +62,7 @@ final class QuotaSection {
   void add(ClientQuotaEntity entity, Yaml item) {
     var limits = new TreeMap<String, Double>();
     for (QuotaKind kind : QuotaKind.values()) {
-      item.get(AclSyntax.word(kind)).ifPresent(it -> limits.put(kind.key(), it.parse(kind::parse)));
+      item.get(AclText.word(kind)).ifPresent(it -> limits.put(kind.key(), it.parse(kind::parse)));
     }
     Declared first =
         limits.isEmpty() ? null : declared.putIfAbsent(entity, new Declared(item.at(), limits));
@@ -145,7 +146,7 @@ final class QuotaSection {
       Double limit = limits.get(kind.key());
       if (limit != null) {
         String number = BigDecimal.valueOf(limit).stripTrailingZeros().toPlainString();
-        fields.put(AclSyntax.word(kind), Units.format(kind.key(), number));
+        fields.put(AclText.word(kind), Units.format(kind.key(), number));
       }
     }
     return fields;

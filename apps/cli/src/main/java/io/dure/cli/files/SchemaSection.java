@@ -8,6 +8,7 @@ import io.dure.cli.client.SchemaFile;
 import io.dure.cli.files.Change.Action;
 import io.dure.cli.terminal.SettingWarnings;
 import io.dure.rpc.CheckPermissions.Item;
+import io.dure.rpc.ProposedChange;
 import io.dure.rpc.RegistryQuery;
 import io.dure.rpc.RegistryRequest;
 import io.dure.rpc.RegistryResponse;
@@ -35,8 +36,6 @@ final class SchemaSection {
   private static final String COMPATIBILITY = "compatibility";
   private static final List<String> KEYS =
       List.of("file", "text", "type", COMPATIBILITY, "references", "metadata", "rule-set");
-  private static final String UNKNOWN_USE =
-      "producers that look it up will fail, and whether any does is unknown; records stay readable";
 
   private record Declared(Location at, RegistrySchema schema, Optional<String> level) {}
 
@@ -227,7 +226,7 @@ final class SchemaSection {
     version.ifPresent(it ->
         change.fields.add(
             new Change.Field("version", Optional.of(it.toString()), Optional.empty())));
-    change.loses(UNKNOWN_USE);
+    change.parts.add(new ProposedChange.DeleteSchema(subject, false));
     plan.require(change, onSubject(AclOperation.DELETE, subject));
     var request = new RegistryRequest.DeleteSchemas(subject, version, false);
     deletions.add(

@@ -1,5 +1,6 @@
 package io.dure.cli.files;
 
+import io.dure.admin.AclText;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.security.AuthorizerSettings;
 import io.dure.metadata.team.Team;
@@ -74,7 +75,7 @@ record TeamConfinement(ResourceFiles files, Plan plan, TeamSection teams) {
             at,
             "this permission of %s is not confined to the prefix %s of team %s; %s"
                 .formatted(
-                    AclSyntax.user(acl.principal()),
+                    AclText.user(acl.principal()),
                     team.prefix(),
                     team.name(),
                     adviceFor(acl.resource().name())));
@@ -197,7 +198,7 @@ record TeamConfinement(ResourceFiles files, Plan plan, TeamSection teams) {
           at,
           "%s has a permission outside team %s, so this file cannot take it; an administrator can %s"
               .formatted(
-                  AclSyntax.user(principal),
+                  AclText.user(principal),
                   team.name(),
                   getsPassword ? "create the user first" : "add it to the team first"));
     }

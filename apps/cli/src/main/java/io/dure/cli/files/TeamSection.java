@@ -2,13 +2,13 @@ package io.dure.cli.files;
 
 import static io.dure.text.Json.object;
 
+import io.dure.admin.AclText;
 import io.dure.admin.TeamClient;
-import io.dure.cli.client.AclSyntax;
 import io.dure.cli.files.Change.Action;
-import io.dure.cli.security.TeamCommand;
 import io.dure.metadata.team.Team;
 import io.dure.metadata.team.TeamChange;
 import io.dure.metadata.team.TopicRule;
+import io.dure.rpc.ProposedChange;
 import io.dure.rpc.TeamReport;
 import io.dure.text.Units;
 import java.util.ArrayList;
@@ -125,12 +125,10 @@ final class TeamSection {
         change.fields.addAll(
             Change.differences(actual.map(TeamSection::shown).orElse(Map.of()), shown(wanted)));
         plan.requireOnCluster(change, AclOperation.ALTER);
-        definitions.add(change, () -> client.change(new TeamChange.Define(actual, wanted)));
+        var request = new TeamChange.Define(actual, wanted);
+        definitions.add(change, () -> client.change(request));
+        change.parts.add(new ProposedChange.AlterTeam(request));
         changes.put(name, change);
-        TeamReport report = before.get(name);
-        if (report != null) {
-          TeamCommand.storageLoss(report, wanted).ifPresent(change::loses);
-        }
       }
     }
     removeOthers(plan, client);
@@ -151,11 +149,12 @@ final class TeamSection {
         Change change = plan.add(Action.REMOVE, "team", team.name(), at.get());
         plan.requireOnCluster(change, AclOperation.ALTER);
         report.members().stream()
-            .filter(it -> plan.ownership.isIgnored(AclSyntax.user(it.principal())))
+            .filter(it -> plan.ownership.isIgnored(AclText.user(it.principal())))
             .forEach(it ->
-                change.reject(
-                    "its member %s is ignored".formatted(AclSyntax.user(it.principal()))));
-        removals.add(change, () -> client.change(new TeamChange.Delete(team.name())));
+                change.reject("its member %s is ignored".formatted(AclText.user(it.principal()))));
+        var request = new TeamChange.Delete(team.name());
+        removals.add(change, () -> client.change(request));
+        change.parts.add(new ProposedChange.AlterTeam(request));
       }
     }
   }

@@ -1,11 +1,12 @@
 package io.dure.cli.files;
 
+import io.dure.cli.client.Previews;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.files.Change.Action;
 import io.dure.cli.files.SettingValues.Alteration;
-import io.dure.cli.topic.TopicLosses;
 import io.dure.config.Scope;
 import io.dure.config.TopicKeys;
+import io.dure.rpc.ProposedChange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -16,14 +17,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
-import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 
 /** The section {@code topics}. */
@@ -143,7 +141,6 @@ final class TopicSection {
                           .values();
                   return it -> results.get(it.name());
                 }));
-    var losses = new TopicLosses(plan.state.cluster, admin);
 
     locations.forEach((name, at) -> {
       Declared wanted = declared.get(name);
@@ -167,16 +164,13 @@ final class TopicSection {
                 Map.of(), fields(wanted.partitions(), wanted.replicas(), wanted.settings())));
         var topic =
             new NewTopic(name, wanted.partitions(), wanted.replicas().map(Integer::shortValue));
-        losses.ofCreation(name);
+        change.parts.add(new ProposedChange.CreateTopic(name));
         creations.add(change, topic.configs(wanted.settings()), wanted.partitions().orElse(10));
       } else {
-        update(plan, name, wanted, actual, alterations, additions, losses);
+        update(plan, name, wanted, actual, alterations, additions);
       }
     });
-    remove(plan, losses);
-    Map<String, List<String>> lost = losses.estimate();
-    Stream.concat(changes.stream(), removed.values().stream())
-        .forEach(it -> lost.getOrDefault(it.name, List.of()).forEach(it::loses));
+    remove(plan);
   }
 
   private void update(
@@ -185,8 +179,7 @@ final class TopicSection {
       Declared wanted,
       ClusterState.Topic actual,
       Step<Alteration> alterations,
-      Step<Map.Entry<String, NewPartitions>> additions,
-      TopicLosses losses) {
+      Step<Map.Entry<String, NewPartitions>> additions) {
     Map<String, String> before = managed(actual);
     before.keySet().removeIf(key -> !wanted.isComplete());
     wanted.settings().keySet().stream()
@@ -214,14 +207,14 @@ final class TopicSection {
           Alteration.of(
               ConfigResource.Type.TOPIC, name, Change.differences(settings, wanted.settings()));
       alterations.add(change, alteration);
-      losses.ofSettings(name, alteration.operations());
+      change.parts.add(
+          new ProposedChange.ConfigureTopic(name, Previews.settings(alteration.operations())));
     }
     int total = wanted.partitions().orElse(actual.partitions());
     if (total > actual.partitions()) {
       additions.add(
           change, Map.entry(name, NewPartitions.increaseTo(total)), total - actual.partitions());
-      losses.ofNewPartitions(
-          name, TopicKeys.CLEANUP_POLICY.in(wanted.settings()).map(it -> it.contains("compact")));
+      change.parts.add(new ProposedChange.AddPartitions(name, total));
     } else if (total < actual.partitions()) {
       change.reject("partitions cannot be removed; write partitions: " + actual.partitions());
     }
@@ -233,28 +226,19 @@ final class TopicSection {
     }
   }
 
-  private void remove(Plan plan, TopicLosses losses)
-      throws ExecutionException, InterruptedException {
+  private void remove(Plan plan) {
     Admin admin = plan.state.admin;
     Step<String> deletions =
         plan.removal(Step.batched(batch -> admin.deleteTopics(batch).topicNameValues()::get));
-    var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
-    for (var topic :
-        admin.describeTopics(removed.keySet(), options).allTopicNames().get().values()) {
-      Change change = Objects.requireNonNull(removed.get(topic.name()));
-      ClusterState.Topic actual = Objects.requireNonNull(existing.get(topic.name()));
-      if (TopicKeys.DELETION_PROTECTION.get(actual.settings())) {
-        change.reject("it has deletion.protection=true");
-      } else if (!actual.isRestorable()) {
+    removed.forEach((name, change) -> {
+      ClusterState.Topic actual = Objects.requireNonNull(existing.get(name));
+      if (!actual.isRestorable()) {
         change.reject(
             "the cluster would not keep it for a restore; set its restore.window.ms, or use topic delete");
-      } else if (plan.mode == Plan.Mode.APPLY_AND_PRUNE
-          && !topic.authorizedOperations().contains(AclOperation.DELETE)) {
-        change.reject("the change requires DELETE on the topic");
       }
-      deletions.add(change, topic.name(), actual.partitions());
-      losses.ofDeletion(topic.name());
-    }
+      deletions.add(change, name, actual.partitions());
+      change.parts.add(new ProposedChange.DeleteTopic(name, false));
+    });
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.dure.cli.files;
 
+import io.dure.admin.AclText;
 import io.dure.admin.Grant;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.FailureText;
@@ -8,6 +9,7 @@ import io.dure.cli.security.NewUser;
 import io.dure.cli.security.ScramUsers;
 import io.dure.cli.terminal.CommandException;
 import io.dure.metadata.team.TeamMember;
+import io.dure.rpc.ProposedChange;
 import io.dure.rpc.TeamReport;
 import io.dure.security.Acl;
 import io.dure.security.PermissionType;
@@ -44,7 +46,7 @@ final class UserSection {
 
   UserSection(ResourceFiles files, AclSection acls, QuotaSection quotas, Problems problems) {
     List<String> keys = new ArrayList<>(List.of(PASSWORD_FILE, "role", "admin"));
-    Stream.of(Grant.Use.values()).map(AclSyntax::word).forEach(keys::add);
+    Stream.of(Grant.Use.values()).map(AclText::word).forEach(keys::add);
     keys.addAll(QuotaSection.LIMITS);
     files.forEach(
         "users",
@@ -53,7 +55,7 @@ final class UserSection {
           user.entries(keys);
           List<Grant> grants =
               Grant.of(
-                  use -> user.items(AclSyntax.word(use)).stream().map(Yaml::text).toList(),
+                  use -> user.items(AclText.word(use)).stream().map(Yaml::text).toList(),
                   user.get("admin").map(Yaml::isTrue).orElse(false));
           grants.forEach(it ->
               acls.add(
@@ -105,6 +107,7 @@ final class UserSection {
                     ? Optional.ofNullable(it.obstacles().get(principal))
                     : Optional.of("a user that an owner creates needs a role"));
         created.add(user.name());
+        change.parts.add(new ProposedChange.CreateUser(user.name()));
         creations.add(change, () -> plan.clientFiles.addAll(creator.create(user)));
       }
     }
@@ -141,6 +144,7 @@ final class UserSection {
                     : Optional.of("an owner can delete only members of its team"));
         deletions.add(change, () -> users.delete(name, actual.getOrDefault(name, List.of())));
         removed.put(name, change);
+        change.parts.add(new ProposedChange.DeleteUser(name));
       }
     }
   }
@@ -154,7 +158,7 @@ final class UserSection {
   void checkRemovals(Plan plan, MemberSection members)
       throws ExecutionException, InterruptedException {
     for (var each : members.removed.entrySet()) {
-      String name = AclSyntax.user(each.getKey());
+      String name = AclText.user(each.getKey());
       plan.requireToManage(
           each.getValue(),
           it ->
@@ -218,7 +222,7 @@ final class UserSection {
           }
         }
         if (!resources.isEmpty()) {
-          user.put(AclSyntax.word(use), resources);
+          user.put(AclText.word(use), resources);
         }
       }
       Optional.ofNullable(quotas.remove(QuotaSection.ofUser(name)))

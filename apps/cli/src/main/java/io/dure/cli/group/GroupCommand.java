@@ -7,7 +7,6 @@ import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.Consequences;
 import io.dure.cli.client.DeletionResult;
 import io.dure.cli.client.DescribedGroup;
-import io.dure.cli.client.GroupDeletion;
 import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.ShareGroups;
@@ -15,6 +14,7 @@ import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.rpc.ProposedChange;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.text.Json;
@@ -70,7 +70,8 @@ public final class GroupCommand {
     @Override
     public Integer call() throws Exception {
       try (Admin admin = cluster.connection().majorityAdmin()) {
-        List<GroupView> groups = GroupView.withOffsets(admin, describeAll(admin));
+        List<GroupView> groups =
+            GroupView.explained(cluster, GroupView.withOffsets(admin, describeAll(admin)), false);
         TerminalOutput terminalOutput = TerminalOutput.standard();
         if (cluster.json()) {
           terminalOutput.line(Json.write(groups.stream().map(GroupView::summary).toList()));
@@ -87,7 +88,7 @@ public final class GroupCommand {
                 .line(
                     "the lag of "
                         + Plural.list("group", partial)
-                        + " omits partitions without an offset or a leader");
+                        + " omits partitions without an offset or a leader, or of topics that you may not describe");
           }
         }
         if (!cluster.json()) {
@@ -156,7 +157,7 @@ public final class GroupCommand {
     @Override
     public Integer call() throws Exception {
       try (Admin admin = cluster.connection().majorityAdmin()) {
-        List<GroupView> groups = GroupView.read(admin, names);
+        List<GroupView> groups = GroupView.explained(cluster, GroupView.read(admin, names), true);
         TerminalOutput terminalOutput = TerminalOutput.standard();
         if (cluster.json()) {
           var details = new ArrayList<GroupView.Details>();
@@ -170,7 +171,8 @@ public final class GroupCommand {
         for (GroupView group : groups) {
           TimeLags timeLags = TimeLags.read(cluster, group);
           long unknown = group.lag().unknownParts();
-          Total timeLag = timeLags.max(group);
+          Total timeLag =
+              timeLags.max(group).plus(new Total(0, group.explanation().hiddenPartitions()));
           terminalOutput.line(
               terminalOutput.style(Style.BOLD, "group " + group.id())
                   + "  "
@@ -197,6 +199,7 @@ public final class GroupCommand {
                 rows(group, timeLags));
           }
           group.streams().ifPresent(it -> it.print(terminalOutput));
+          group.explanation().lines().forEach(terminalOutput::line);
           terminalOutput.line("diagnosis: " + GroupDiagnosis.of(cluster, group, timeLags).text());
           terminalOutput.blank();
         }
@@ -244,13 +247,8 @@ public final class GroupCommand {
     @Override
     public Integer call() throws Exception {
       try (Admin admin = cluster.connection().majorityAdmin()) {
-        // The request deletes a group of any type.
-        List<String> queues =
-            ShareGroups.availableNames(admin, OptionalDetails.timeoutMs(cluster)).stream()
-                .filter(names::contains)
-                .toList();
-        List<String> groups = names.stream().filter(it -> !queues.contains(it)).toList();
-        if (!new GroupDeletion(cluster, admin, queues, groups).confirm(consequences)) {
+        var changes = names.stream().map(it -> new ProposedChange.DeleteGroup(it, List.of()));
+        if (!consequences.review(cluster, changes.toList())) {
           return 0;
         }
         new DeletionResult(

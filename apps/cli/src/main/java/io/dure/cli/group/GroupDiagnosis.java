@@ -2,6 +2,7 @@ package io.dure.cli.group;
 
 import io.dure.admin.LagDiagnosis;
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.GroupExplanation;
 import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.terminal.Plural;
 import io.dure.model.LagPoint;
@@ -63,11 +64,14 @@ record GroupDiagnosis(
             lags,
             group.lag().unknownParts(),
             trend);
+    GroupExplanation explanation = group.explanation();
+    LagDiagnosis diagnosis =
+        facts
+            .diagnosis()
+            .given(explanation.hiddenPartitions() > 0, !explanation.quotas().isEmpty());
     return new GroupDiagnosis(
-        facts.diagnosis().kind(),
-        facts.diagnosis().partitions().stream()
-            .map(it -> it.topic() + "-" + it.partition())
-            .toList(),
+        diagnosis.kind(),
+        diagnosis.partitions().stream().map(it -> it.topic() + "-" + it.partition()).toList(),
         facts.problem(group.id()).map(LagProblem::kind),
         history.observedMs() >= LagDiagnosis.STUCK_MS);
   }
@@ -93,6 +97,8 @@ record GroupDiagnosis(
           case NOT_READY -> "not ready: no task runs until the topics are corrected";
           case NO_COMMITS -> "not committing, so the lag is unknown";
           case UNKNOWN -> "partly unknown: some partitions have no offset or no leader";
+          case HIDDEN -> "partly hidden: the lag omits topics that you may not describe";
+          case THROTTLED -> "slowed by a quota";
           case CONSUMING ->
               hasHistory
                   ? "consuming"

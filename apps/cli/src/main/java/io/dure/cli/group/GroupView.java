@@ -5,14 +5,17 @@ import static io.dure.text.ProgramName.DURE;
 
 import io.dure.admin.PartitionLag;
 import io.dure.admin.Total;
+import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.DescribedGroup;
 import io.dure.cli.client.DescribedGroup.Member;
+import io.dure.cli.client.GroupExplanation;
 import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.PartitionStats;
 import io.dure.cli.client.Topics;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.CommandWords;
 import io.dure.text.JsonWriter.Inline;
+import io.dure.text.QuotaWait;
 import io.dure.text.SimilarName;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -40,7 +43,8 @@ record GroupView(
     String type,
     int members,
     List<PartitionState> partitionStates,
-    Optional<StreamsView> streams) {
+    Optional<StreamsView> streams,
+    GroupExplanation explanation) {
   static final Comparator<TopicPartition> PARTITION_ORDER =
       Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
 
@@ -77,7 +81,8 @@ record GroupView(
 
   /** Returns the sum of the lags, whose unknown parts are partitions. */
   Total lag() {
-    return Total.of(partitionStates.stream().map(PartitionState::lag));
+    return Total.of(partitionStates.stream().map(PartitionState::lag))
+        .plus(new Total(0, explanation.hiddenPartitions()));
   }
 
   long deleted() {
@@ -137,6 +142,24 @@ record GroupView(
     Map<TopicPartition, PartitionStats> ranges = PartitionStats.ranges(admin, all);
     return groups.stream()
         .map(group -> of(group, committed.getOrDefault(group.id(), Map.of()), topics, ranges))
+        .toList();
+  }
+
+  /** Adds what is hidden from the user, and optionally the quotas that delay each group. */
+  static List<GroupView> explained(
+      ClusterOptions cluster, List<GroupView> groups, boolean withQuotas)
+      throws InterruptedException {
+    var all = GroupExplanation.of(cluster, groups.stream().map(GroupView::id).toList(), withQuotas);
+    return groups.stream()
+        .map(it ->
+            new GroupView(
+                it.id,
+                it.state,
+                it.type,
+                it.members,
+                it.partitionStates,
+                it.streams,
+                all.getOrDefault(it.id, GroupExplanation.NONE)))
         .toList();
   }
 
@@ -200,13 +223,15 @@ record GroupView(
         group.type(),
         group.members().size(),
         List.copyOf(partitionStates.values()),
-        group.streams().map(StreamsView::of));
+        group.streams().map(StreamsView::of),
+        GroupExplanation.NONE);
   }
 
   /**
    * The JSON fields that {@code list} and {@code describe} have in common.
    *
    * @param unmeasured the number of partitions that the lag omits
+   * @param hidden those among them whose topics the user may not describe
    */
   record Summary(
       String id,
@@ -215,6 +240,7 @@ record GroupView(
       int members,
       Optional<Long> lag,
       long unmeasured,
+      int hidden,
       long deleted) {}
 
   record Details(
@@ -222,15 +248,26 @@ record GroupView(
       List<?> partitions,
       Optional<Long> timeLagMs,
       GroupDiagnosis diagnosis,
+      List<QuotaWait> quotas,
       Optional<StreamsView> streams) {}
 
   Summary summary() {
-    return new Summary(id, state, type, members, lag().atLeast(), lag().unknownParts(), deleted());
+    return new Summary(
+        id,
+        state,
+        type,
+        members,
+        lag().atLeast(),
+        lag().unknownParts(),
+        explanation.hiddenPartitions(),
+        deleted());
   }
 
   Details details(TimeLags timeLags, GroupDiagnosis diagnosis) {
     var partitions = partitionStates.stream().map(it -> partitionMap(it, timeLags)).toList();
-    return new Details(summary(), partitions, timeLags.max(this).atLeast(), diagnosis, streams);
+    Total timeLag = timeLags.max(this).plus(new Total(0, explanation.hiddenPartitions()));
+    return new Details(
+        summary(), partitions, timeLag.atLeast(), diagnosis, explanation.quotas(), streams);
   }
 
   private static Map<String, Object> partitionMap(PartitionState share, TimeLags timeLags) {

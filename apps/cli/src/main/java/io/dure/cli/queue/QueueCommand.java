@@ -5,12 +5,12 @@ import static io.dure.text.ProgramName.DURE;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.Consequences;
 import io.dure.cli.client.DeletionResult;
-import io.dure.cli.client.GroupDeletion;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.ShareGroups;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.rpc.ProposedChange;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.text.Json;
@@ -67,7 +67,7 @@ public final class QueueCommand {
           // A queue may have been deleted since it was listed.
           Optional<ShareGroupDescription> group = ShareGroups.find(admin, name);
           if (group.isPresent()) {
-            queues.add(QueueView.read(cluster.connection().dureAdmin(), group.get(), false));
+            queues.add(QueueView.read(cluster, group.get(), false));
           }
         }
       }
@@ -82,6 +82,7 @@ public final class QueueCommand {
                 .toList(),
             queues.stream().map(ListAll::row).toList());
         for (QueueView queue : queues) {
+          queue.explanation().lines().forEach(it -> output.line(queue.id() + ": " + it));
           queue
               .problems()
               .forEach(it -> output.line(output.style(Style.BAD, queue.id() + ": ") + it));
@@ -130,7 +131,8 @@ public final class QueueCommand {
         for (String name : names) {
           ShareGroups.requireNoConsumerGroup(admin, name);
         }
-        if (!new GroupDeletion(cluster, admin, names, List.of()).confirm(consequences)) {
+        var changes = names.stream().map(it -> new ProposedChange.DeleteGroup(it, List.of()));
+        if (!consequences.review(cluster, changes.toList())) {
           return 0;
         }
         new DeletionResult(

@@ -3,11 +3,11 @@ package io.dure.cli.queue;
 import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
+import io.dure.admin.AclText;
+import io.dure.admin.DeadLetterSetup;
 import io.dure.admin.Position;
-import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.Consequences;
-import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.OwnPermissions;
 import io.dure.cli.client.Positions;
 import io.dure.cli.client.RequiredAccess;
@@ -18,6 +18,8 @@ import io.dure.cli.terminal.SettingWarnings;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.config.ShareGroupKeys;
 import io.dure.rpc.CheckPermissions.Item;
+import io.dure.rpc.ProposedChange;
+import io.dure.security.AclOperation;
 import io.dure.security.Author;
 import io.dure.text.Json;
 import io.dure.text.ShellWord;
@@ -31,6 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
@@ -51,8 +54,6 @@ import picocli.CommandLine.Parameters;
     description = "Create a queue with a dead-letter topic, or change the settings of a queue.")
 final class QueueCreateCommand implements Callable<Integer>, RequiredAccess.Known {
   private static final String ENABLE = "errors.deadletterqueue.group.enable";
-  private static final String PREFIX = "errors.deadletterqueue.topic.name.prefix";
-  private static final String DEFAULT_PREFIX = "dlq.";
 
   @Mixin ClusterOptions cluster = new ClusterOptions();
   @Mixin QueueSettingOptions options = new QueueSettingOptions();
@@ -73,18 +74,17 @@ final class QueueCreateCommand implements Callable<Integer>, RequiredAccess.Know
 
   @Override
   public RequiredAccess requiredAccess() {
-    var grants = new ArrayList<String>();
-    grants.add(RequiredAccess.grant("alter-configs group", group));
-    grants.add(RequiredAccess.grant("read group", group));
-    topics.forEach(topic -> grants.add(RequiredAccess.grant("read topic", topic)));
+    var wanted = new ArrayList<>(List.of(Item.onGroup(AclOperation.ALTER_CONFIGS, group)));
+    wanted.addAll(ShareGroups.toStart(group, topics));
     if (!options.noDeadLetters) {
       String topic =
-          deadLetterTopic.or(() -> options.deadLetterTopic).orElse(DEFAULT_PREFIX + group);
-      grants.add(RequiredAccess.grant("create topic", topic));
-      grants.add(RequiredAccess.grant("write topic", topic));
-      grants.add(RequiredAccess.grant("alter-configs topic", topic));
+          deadLetterTopic
+              .or(() -> options.deadLetterTopic)
+              .orElse(DeadLetterSetup.DEFAULT.defaultTopic(group));
+      Stream.of(AclOperation.CREATE, AclOperation.WRITE, AclOperation.ALTER_CONFIGS)
+          .forEach(it -> wanted.add(Item.onTopic(it, topic)));
     }
-    return new RequiredAccess(cluster, grants);
+    return RequiredAccess.missing(cluster, wanted);
   }
 
   @Override
@@ -134,8 +134,8 @@ final class QueueCreateCommand implements Callable<Integer>, RequiredAccess.Know
   private boolean configure(
       Admin admin, Map<String, String> settings, Set<String> started, List<String> added)
       throws ExecutionException, InterruptedException, IOException {
-    boolean hadDeadLetters = !ShareGroupKeys.DEAD_LETTER_TOPIC.get(settings).isEmpty();
-    Map<String, String> changes = options.changes(group, settings, prefix(admin));
+    DeadLetterSetup setup = ShareGroups.deadLetterSetup(admin, cluster.timeoutMs);
+    Map<String, String> changes = options.changes(group, settings, setup);
     settings.putAll(changes);
     deadLetterTopic =
         Optional.ofNullable(settings.get(QueueSettingOptions.DEAD_LETTER_TOPIC))
@@ -144,26 +144,26 @@ final class QueueCreateCommand implements Callable<Integer>, RequiredAccess.Know
         ShareGroupKeys.DEAD_LETTER_AUTHOR
             .in(settings)
             .flatMap(Author::parse)
-            .map(it -> AclSyntax.user(it.principal()));
+            .map(it -> AclText.user(it.principal()));
     var resource = new ConfigResource(ConfigResource.Type.GROUP, group);
     if (deadLetterTopic.isPresent()) {
       if (topics.contains(deadLetterTopic.get())) {
-        throw new CommandException(
-            "a queue cannot read its own dead-letter topic; choose another --dead-letter-topic");
+        throw new CommandException(setup.rejection(deadLetterTopic.get(), topics).orElseThrow());
       }
       // Repeating the whole command makes its user the author, which replaces a deleted one.
       if (author.isPresent()
           && !topics.isEmpty()
           && topics.containsAll(started)
-          && OwnPermissions.hasAll(cluster, ShareGroups.toWriteDeadLetters(settings, topics))) {
+          && OwnPermissions.hasAll(
+              cluster, DeadLetterSetup.permissionsOfAuthor(settings, topics))) {
         changes.put(QueueSettingOptions.DEAD_LETTER_TOPIC, deadLetterTopic.get());
       }
     }
     var required =
         new ArrayList<Item>(added.isEmpty() ? List.of() : ShareGroups.toStart(group, added));
-    boolean setsAuthor = changes.containsKey(QueueSettingOptions.DEAD_LETTER_TOPIC);
+    boolean setsAuthor = changes.keySet().stream().anyMatch(DeadLetterSetup::setsAuthor);
     if (setsAuthor) {
-      required.addAll(ShareGroups.toWriteDeadLetters(settings, started));
+      required.addAll(DeadLetterSetup.permissionsOfAuthor(settings, started));
       settings.remove(ShareGroupKeys.DEAD_LETTER_AUTHOR.key());
     }
     OwnPermissions.require(cluster, required);
@@ -171,9 +171,10 @@ final class QueueCreateCommand implements Callable<Integer>, RequiredAccess.Know
     Map<String, String> others = new TreeMap<>(changes);
     others.remove(QueueSettingOptions.DEAD_LETTER_TOPIC);
     alter(admin, resource, others, true);
-    boolean endsDeadLetters = hadDeadLetters && deadLetterTopic.isEmpty();
-    if (!consequences.confirm(
-        cluster, endsDeadLetters ? List.of(ShareGroups.NO_DEAD_LETTERS) : List.of())) {
+    Map<String, Optional<String>> proposed = new TreeMap<>();
+    changes.forEach((key, value) -> proposed.put(key, Optional.of(value)));
+    if (!consequences.review(
+        cluster, List.of(new ProposedChange.ConfigureGroup(group, proposed)))) {
       return false;
     }
     if (deadLetterTopic.isPresent()) {
@@ -190,11 +191,6 @@ final class QueueCreateCommand implements Callable<Integer>, RequiredAccess.Know
 
   private static void warn(String text) {
     SettingWarnings.print(List.of(text));
-  }
-
-  /** Returns the brokers' prefix, or the default if the user may not read it. */
-  private String prefix(Admin admin) throws InterruptedException {
-    return OptionalDetails.brokerSetting(admin, PREFIX, cluster.timeoutMs).orElse(DEFAULT_PREFIX);
   }
 
   private static void enable(Admin admin, String topic)

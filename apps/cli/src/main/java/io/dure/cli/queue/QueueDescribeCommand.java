@@ -3,6 +3,7 @@ package io.dure.cli.queue;
 import static io.dure.text.ProgramName.DURE;
 
 import io.dure.admin.QueueTotals;
+import io.dure.admin.Total;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.ShareGroups;
@@ -53,9 +54,7 @@ final class QueueDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
     var queues = new ArrayList<QueueView>();
     try (Admin admin = cluster.connection().majorityAdmin()) {
       for (String name : names) {
-        queues.add(
-            QueueView.read(
-                cluster.connection().dureAdmin(), ShareGroups.describe(admin, name), true));
+        queues.add(QueueView.read(cluster, ShareGroups.describe(admin, name), true));
       }
     }
     if (cluster.json()) {
@@ -73,7 +72,13 @@ final class QueueDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
                 output.style(Style.BOLD, "queue " + queue.id()),
                 queue.state(),
                 Plural.count(queue.members().size(), "member"),
-                Cell.of(queue.total().map(QueueTotals::lag)).text(),
+                queue
+                    .total()
+                    .map(it ->
+                        new Total(
+                                it.lag(), it.unmeasured() + queue.explanation().hiddenPartitions())
+                            .text())
+                    .orElse("unknown"),
                 queue.report().deadLetterTopic().orElse("-")));
     if (!queue.report().partitions().isEmpty()) {
       var columns = new ArrayList<>(List.of("PARTITION", "START", "END"));
@@ -90,6 +95,7 @@ final class QueueDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
               "MEMBER", "CLIENT ID", "HOST", "PARTITION", "IN FLIGHT", "FIRST OFFSET", "LOCK LEFT"),
           members);
     }
+    queue.explanation().lines().forEach(output::line);
     showNotes(queue, queue.total().orElse(QueueTotals.NONE));
     output.blank();
   }

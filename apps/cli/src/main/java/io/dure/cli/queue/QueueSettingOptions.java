@@ -1,5 +1,6 @@
 package io.dure.cli.queue;
 
+import io.dure.admin.DeadLetterSetup;
 import io.dure.admin.Position;
 import io.dure.cli.client.Positions;
 import io.dure.cli.client.ShareGroups;
@@ -7,6 +8,7 @@ import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.SettingText;
 import io.dure.text.Units;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +22,6 @@ public final class QueueSettingOptions {
   static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
   private static final String COPY_RECORD = "errors.deadletterqueue.copy.record.enable";
   private static final String BY_DURATION = "by_duration:";
-  private static final String TOPIC_NAME = "[a-zA-Z0-9._-]{1,249}";
 
   enum Ordering {
     NONE,
@@ -82,9 +83,9 @@ public final class QueueSettingOptions {
    * Returns the settings to change: those of the options, and defaults for those that are not set.
    *
    * @param current the group's own settings
-   * @param prefix the required prefix of a dead-letter topic
+   * @param setup the required prefix of a dead-letter topic
    */
-  Map<String, String> changes(String group, Map<String, String> current, String prefix) {
+  Map<String, String> changes(String group, Map<String, String> current, DeadLetterSetup setup) {
     if (noDeadLetters && deadLetterTopic.isPresent()) {
       throw new CommandException("use only one of --dead-letter-topic and --no-dead-letters");
     }
@@ -101,13 +102,10 @@ public final class QueueSettingOptions {
     if (noDeadLetters) {
       changes.put(DEAD_LETTER_TOPIC, "");
     } else if (deadLetterTopic.isPresent() || !current.containsKey(DEAD_LETTER_TOPIC)) {
-      String topic = deadLetterTopic.orElse((prefix.isEmpty() ? "dlq." : prefix) + group);
-      if (!isDeadLetterName(topic, prefix)) {
-        throw new CommandException(
-            ("%s cannot be a dead-letter topic; use --dead-letter-topic with a name of letters,"
-                    + " digits, '.', '_' and '-' that %s")
-                .formatted(
-                    topic, prefix.isEmpty() ? "does not start with __" : "starts with " + prefix));
+      String topic = deadLetterTopic.orElse(setup.defaultTopic(group));
+      Optional<String> rejection = setup.rejection(topic, List.of());
+      if (rejection.isPresent()) {
+        throw new CommandException(rejection.get());
       }
       changes.put(DEAD_LETTER_TOPIC, topic);
       if (!current.containsKey(COPY_RECORD)) {
@@ -115,10 +113,6 @@ public final class QueueSettingOptions {
       }
     }
     return changes;
-  }
-
-  public static boolean isDeadLetterName(String topic, String prefix) {
-    return topic.matches(TOPIC_NAME) && topic.startsWith(prefix) && !topic.startsWith("__");
   }
 
   /** Reports each duration other than 0 that has no unit, and therefore means milliseconds. */

@@ -4,7 +4,8 @@ import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
 import io.dure.admin.QueueTotals;
-import io.dure.cli.client.DureAdmin;
+import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.GroupExplanation;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.rpc.AdminRequest;
@@ -20,12 +21,13 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.ShareGroupDescription;
 
 /** A snapshot of a share group's members and partitions. */
-record QueueView(String state, List<Member> members, QueueReport report) {
+record QueueView(
+    String state, List<Member> members, QueueReport report, GroupExplanation explanation) {
   static final List<String> COLUMNS = List.of("WAITING", "IN FLIGHT", "DELAYED", "BLOCKED", "DEAD");
 
   record Member(String id, String clientId, String host) {}
 
-  static QueueView read(DureAdmin dure, ShareGroupDescription group, boolean withAges)
+  static QueueView read(ClusterOptions cluster, ShareGroupDescription group, boolean withDetails)
       throws ExecutionException, InterruptedException {
     return new QueueView(
         group.groupState().toString(),
@@ -33,7 +35,12 @@ record QueueView(String state, List<Member> members, QueueReport report) {
             .map(it -> new Member(it.consumerId(), it.clientId(), it.host().replaceFirst("^/", "")))
             .sorted(Comparator.comparing(Member::id))
             .toList(),
-        dure.call(new AdminRequest.DescribeQueue(group.groupId(), withAges)));
+        cluster
+            .connection()
+            .dureAdmin()
+            .call(new AdminRequest.DescribeQueue(group.groupId(), withDetails)),
+        GroupExplanation.of(cluster, List.of(group.groupId()), withDetails)
+            .getOrDefault(group.groupId(), GroupExplanation.NONE));
   }
 
   String id() {
@@ -46,7 +53,7 @@ record QueueView(String state, List<Member> members, QueueReport report) {
 
   /** Returns the sum of the known counts, or empty if there are partitions but no counts. */
   Optional<QueueTotals> total() {
-    return report.partitions().isEmpty()
+    return report.partitions().isEmpty() && explanation.hiddenPartitions() == 0
         ? Optional.of(QueueTotals.NONE)
         : counts(report.partitions());
   }
@@ -115,6 +122,7 @@ record QueueView(String state, List<Member> members, QueueReport report) {
   Map<String, Object> summary() {
     Map<String, Object> map = object("id", id(), "state", state, "members", members.size());
     map.putAll(countsMap(total()));
+    map.put("hidden", explanation.hiddenPartitions());
     map.putAll(object("deadLetterTopic", report.deadLetterTopic(), "problems", problems()));
     return map;
   }
@@ -122,6 +130,7 @@ record QueueView(String state, List<Member> members, QueueReport report) {
   Map<String, Object> asMap() {
     Map<String, Object> map = summary();
     map.put("oldestWaitingMs", QueueTotals.oldestWaitingMs(report.partitions()));
+    map.put("quotas", explanation.quotas());
     map.put("partitions", report.partitions().stream().map(this::partitionMap).toList());
     map.put(
         "workers",

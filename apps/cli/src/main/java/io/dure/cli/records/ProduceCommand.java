@@ -364,13 +364,10 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
       tally.rejected(
           sent.number(),
           " within %d ms: %s"
-                  .formatted(
-                      deliveryMs,
-                      cluster
-                          .connection()
-                          .lostMajority()
-                          .orElse("the brokers did not respond in time, and may still store it"))
-              + full.map(it -> "\n" + it).orElse(""));
+              .formatted(
+                  deliveryMs,
+                  full.or(() -> cluster.connection().lostMajority())
+                      .orElse("the brokers did not respond in time, and may still store it")));
       failed = true;
       resultMs = 0;
       producer.close(Duration.ZERO);

@@ -4,13 +4,14 @@ import static io.dure.text.Json.object;
 
 import io.dure.admin.RegistryClient;
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.Consequences;
+import io.dure.cli.client.Previews;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Confirmation;
 import io.dure.cli.terminal.Plural;
-import io.dure.cli.terminal.TerminalOutput;
+import io.dure.cli.terminal.SettingWarnings;
+import io.dure.rpc.ProposedChange;
 import io.dure.rpc.RegistryQuery;
-import io.dure.rpc.RegistryRequest.DeleteSchemas;
-import io.dure.rpc.RegistryResponse.Failure;
 import io.dure.rpc.RegistryResponse.Numbers;
 import java.util.List;
 import java.util.Optional;
@@ -55,17 +56,12 @@ final class SchemaDeleteCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     RegistryClient registry = cluster.connection().registry();
     String what = Plural.list("version", selected(registry)) + " of " + subject;
-    TerminalOutput.standardError()
-        .line(
-            permanent
-                ? "Records that were written with %s can never be decoded again, unless another version has the same ID."
-                    .formatted(what)
-                : "Producers that look up %s will fail, and new versions are no longer compared with it. Records stay readable."
-                    .formatted(what));
+    var change = new ProposedChange.DeleteSchema(subject, permanent);
+    SettingWarnings.print(Consequences.warnings(Previews.of(cluster, List.of(change)), false));
     if (!yes) {
       Confirmation.require("Delete " + what + (permanent ? " permanently?" : "?"));
     }
-    List<Integer> deleted = delete(registry);
+    List<Integer> deleted = registry.delete(subject, version, permanent);
     cluster
         .format()
         .print(
@@ -88,19 +84,5 @@ final class SchemaDeleteCommand implements Callable<Integer> {
                         subject,
                         version.map(it -> "has no version " + it).orElse("does not exist"),
                         cluster.command("schema list"))));
-  }
-
-  /** Tries a permanent deletion before the soft one that it needs, so a denial changes nothing. */
-  private List<Integer> delete(RegistryClient registry) {
-    var request = new DeleteSchemas(subject, version, permanent);
-    try {
-      return registry.send(request, Numbers.class).values();
-    } catch (RegistryClient.Failed e) {
-      if (e.code != Failure.SUBJECT_NOT_DELETED && e.code != Failure.VERSION_NOT_DELETED) {
-        throw e;
-      }
-      registry.send(new DeleteSchemas(subject, version, false), Numbers.class);
-      return registry.send(request, Numbers.class).values();
-    }
   }
 }

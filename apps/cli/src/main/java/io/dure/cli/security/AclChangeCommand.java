@@ -3,18 +3,16 @@ package io.dure.cli.security;
 import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
-import io.dure.admin.AclChange;
-import io.dure.cli.client.AclSyntax;
+import io.dure.admin.AclText;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.Consequences;
 import io.dure.cli.terminal.CommandException;
+import io.dure.rpc.ProposedChange;
 import io.dure.security.Acl;
-import io.dure.security.Authorizer;
 import io.dure.text.ShellWord;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -51,18 +49,15 @@ final class AclChangeCommand {
       List<Acl> requested = arguments.rules();
       try (Admin admin = cluster.connection().majorityAdmin()) {
         List<Acl> before = AclView.all(admin).rules();
-        if (!consequences.confirm(
-            cluster,
-            new AccessWarnings(cluster, admin)
-                .ofNamedUsers(new AclView(before), requested, List.of()))) {
+        if (!consequences.review(
+            cluster, requested.stream().map(ProposedChange.AddAcl::new).toList())) {
           return 0;
         }
         List<Acl> added = add(admin, requested, before);
         List<Acl> existing = requested.stream().filter(rule -> !added.contains(rule)).toList();
         List<String> lines = new ArrayList<>();
-        added.forEach(rule -> lines.add(AclSyntax.describe(rule)));
-        existing.forEach(rule -> lines.add(AclSyntax.describe(rule) + " (unchanged)"));
-        lines.addAll(warnings(admin, before, added));
+        added.forEach(rule -> lines.add(AclText.describe(rule)));
+        existing.forEach(rule -> lines.add(AclText.describe(rule) + " (unchanged)"));
         cluster
             .format()
             .print(
@@ -82,26 +77,6 @@ final class AclChangeCommand {
       admin.createAcls(missing.stream().map(AclBindings::binding).toList()).all().get();
     }
     return missing;
-  }
-
-  /** Returns warnings about permissions that remain denied. */
-  static List<String> warnings(Admin admin, List<Acl> before, List<Acl> added)
-      throws ExecutionException, InterruptedException {
-    Authorizer rules = AuthorizerSettings.read(admin).authorizer();
-    return warnings(AclChange.adding(added, new AclView(before).asSet(), rules));
-  }
-
-  private static List<String> warnings(AclChange change) {
-    return change.warnings().stream().flatMap(it -> text(it).stream()).distinct().toList();
-  }
-
-  private static Optional<String> text(AclChange.Warning warning) {
-    String acl = AclSyntax.describe(warning.acl());
-    return switch (warning.kind()) {
-      case STILL_DENIED -> Optional.of("Still denied by an ACL that takes precedence: " + acl);
-      case STILL_ALLOWED -> Optional.of("Still allowed by another ACL: " + acl);
-      case CLOSES, OPENS -> Optional.empty(); // named before the change
-    };
   }
 
   @Command(
@@ -129,18 +104,15 @@ final class AclChangeCommand {
         List<Acl> requested =
             all ? before.forPrincipal(arguments.principal()).rules() : arguments.rules();
         List<Acl> removed = requested.stream().filter(before.rules()::contains).toList();
-        // Read first, because the removal may revoke the permission to read it.
-        var rules = new Authorizer(Set.of(), AuthorizerSettings.read(admin).isOpen().orElse(false));
         if (!removed.isEmpty()
-            && !consequences.confirm(
-                cluster, new AccessWarnings(cluster, admin).ofAcls(before, List.of(), removed))) {
+            && !consequences.review(
+                cluster, removed.stream().map(ProposedChange.RemoveAcl::new).toList())) {
           return 0;
         }
         remove(admin, removed);
         if (!removed.isEmpty()) {
           List<String> lines = new ArrayList<>();
-          removed.forEach(rule -> lines.add("removed: " + AclSyntax.describe(rule)));
-          lines.addAll(warnings(AclChange.removing(removed, before.asSet(), rules)));
+          removed.forEach(rule -> lines.add("removed: " + AclText.describe(rule)));
           cluster
               .format()
               .print(
@@ -152,7 +124,7 @@ final class AclChangeCommand {
           throw new CommandException(
               ("no such ACL%s%n" + DURE + " acl list --user %s shows the user's ACLs.")
                   .formatted(
-                      unknown.isEmpty() ? "" : ": " + AclSyntax.describe(unknown.getFirst()),
+                      unknown.isEmpty() ? "" : ": " + AclText.describe(unknown.getFirst()),
                       ShellWord.quote(arguments.user)));
         }
         return 0;

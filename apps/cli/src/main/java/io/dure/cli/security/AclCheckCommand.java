@@ -5,6 +5,7 @@ import static io.dure.text.ProgramName.DURE;
 
 import io.dure.admin.AclFields;
 import io.dure.admin.AclQuery;
+import io.dure.admin.AclText;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.CommandException;
@@ -101,12 +102,12 @@ final class AclCheckCommand implements Callable<Integer> {
   private AclQuery query() {
     ResourceType resourceType = AclSyntax.type(type);
     ResourcePattern resource = AclSyntax.pattern(resourceType, name);
-    if (!AclSyntax.matchesSingleResource(resource)) {
+    if (!AclText.matchesSingleResource(resource)) {
       throw new CommandException(
           ("acl check expects a single %s, not the pattern %s; "
                   + DURE
                   + " acl list shows the ACLs for a pattern")
-              .formatted(AclSyntax.word(resourceType), name));
+              .formatted(AclText.word(resourceType), name));
     }
     return new AclQuery(
         AclSyntax.principal(user),
@@ -127,7 +128,7 @@ final class AclCheckCommand implements Callable<Integer> {
   private static String describe(Decision decision) {
     return switch (decision) {
       case Decision.ByAcl(Acl rule) ->
-          (decision.allowed() ? "allowed" : "denied") + " by ACL: " + AclSyntax.describe(rule);
+          (decision.allowed() ? "allowed" : "denied") + " by ACL: " + AclText.describe(rule);
       case Decision.SuperUser() -> "allowed: the user is a super user";
       case Decision.ByDefault(boolean allowed) ->
           allowed

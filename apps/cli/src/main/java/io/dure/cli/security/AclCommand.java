@@ -2,6 +2,7 @@ package io.dure.cli.security;
 
 import static io.dure.text.ProgramName.DURE;
 
+import io.dure.admin.AclText;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.CommandException;
@@ -86,7 +87,7 @@ public final class AclCommand {
               "super users (all permissions): "
                   + superUsers.stream()
                       .sorted()
-                      .map(AclSyntax::user)
+                      .map(AclText::user)
                       .collect(Collectors.joining(", ")));
         }
         return 0;
@@ -113,7 +114,7 @@ public final class AclCommand {
     return new ResourcePatternFilter(
         org.apache.kafka.common.resource.ResourceType.fromCode((byte) resource.type().code()),
         resource.name(),
-        AclSyntax.matchesSingleResource(resource)
+        AclText.matchesSingleResource(resource)
             ? PatternType.MATCH
             : PatternType.fromCode((byte) resource.patternType().code()));
   }

@@ -1,7 +1,7 @@
 package io.dure.cli.security;
 
 import io.dure.admin.AclFields;
-import io.dure.cli.client.AclSyntax;
+import io.dure.admin.AclText;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
@@ -106,11 +106,11 @@ public record AclView(List<Acl> rules) {
 
   private static List<Cell> cells(Acl row, List<AclOperation> operations) {
     boolean isDenied = row.permission() == PermissionType.DENY;
-    String names = operations.stream().map(AclSyntax::word).collect(Collectors.joining(", "));
+    String names = operations.stream().map(AclText::word).collect(Collectors.joining(", "));
     return List.of(
-        new Cell(AclSyntax.user(row.principal()), Style.NAME),
+        new Cell(AclText.user(row.principal()), Style.NAME),
         isDenied ? new Cell("deny: " + names, Style.BAD) : Cell.of(names),
-        Cell.of(AclSyntax.resource(row.resource())),
+        Cell.of(AclText.resource(row.resource())),
         row.host().equals(Acl.ANY_HOST) ? new Cell("any", Style.DIM) : Cell.of(row.host()));
   }
 

@@ -3,6 +3,7 @@ package io.dure.cli.security;
 import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
+import io.dure.admin.AclText;
 import io.dure.admin.TeamClient;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
@@ -11,6 +12,7 @@ import io.dure.cli.terminal.CommandException;
 import io.dure.metadata.team.Team;
 import io.dure.metadata.team.TeamChange;
 import io.dure.metadata.team.TeamRole;
+import io.dure.rpc.ProposedChange;
 import io.dure.rpc.TeamReport;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
@@ -41,11 +43,9 @@ abstract class TeamAccessCommand implements Callable<Integer> {
   @Mixin Consequences consequences = new Consequences();
 
   /**
-   * A request with the ACLs that it adds and removes.
-   *
    * @param lines the description of the result
    */
-  record Planned(TeamChange request, List<Acl> added, List<Acl> removed, List<String> lines) {}
+  record Planned(TeamChange request, List<String> lines) {}
 
   abstract Planned plan(TeamReport report, String principal);
 
@@ -53,8 +53,7 @@ abstract class TeamAccessCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     TeamClient client = TeamCommand.client(cluster);
     Planned change = plan(TeamCommand.find(client, team), AclSyntax.principal(user));
-    if (!consequences.confirm(
-        cluster, AccessWarnings.ofTeam(cluster, change.added, change.removed))) {
+    if (!consequences.review(cluster, List.of(new ProposedChange.AlterTeam(change.request)))) {
       return 0;
     }
     if (!client.change(change.request) && change.request instanceof TeamChange.RemoveMember) {
@@ -68,20 +67,13 @@ abstract class TeamAccessCommand implements Callable<Integer> {
     return 0;
   }
 
-  private static List<Acl> aclsOfRole(TeamReport report, String principal) {
-    return report.members().stream()
-        .filter(it -> it.principal().equals(principal))
-        .flatMap(it -> it.role().acls(report.team(), principal).stream())
-        .toList();
-  }
-
   /** Returns the lines that describe a role. */
   static List<String> describe(Team team, String principal, TeamRole role) {
     List<String> lines = new ArrayList<>();
     lines.add(
         "%s has the role %s in team %s"
-            .formatted(AclSyntax.user(principal), role.text(), team.name()));
-    role.acls(team, principal).forEach(it -> lines.add(AclSyntax.describe(it)));
+            .formatted(AclText.user(principal), role.text(), team.name()));
+    role.acls(team, principal).forEach(it -> lines.add(AclText.describe(it)));
     return lines;
   }
 
@@ -102,8 +94,6 @@ abstract class TeamAccessCommand implements Callable<Integer> {
       TeamRole parsed = TeamCommand.parse(role, TeamRole::parse);
       return new Planned(
           new TeamChange.AddMember(team, principal, parsed),
-          parsed.acls(report.team(), principal),
-          aclsOfRole(report, principal),
           describe(report.team(), principal, parsed));
     }
   }
@@ -119,8 +109,6 @@ abstract class TeamAccessCommand implements Callable<Integer> {
           new ArrayList<>(List.of("removed %s from team %s".formatted(user, team)));
       return new Planned(
           new TeamChange.RemoveMember(team, principal),
-          List.of(),
-          aclsOfRole(report, principal),
           withRemaining(lines, report.shares(), principal));
     }
   }
@@ -129,7 +117,7 @@ abstract class TeamAccessCommand implements Callable<Integer> {
       List<String> lines, List<Acl> shares, String principal) {
     shares.stream()
         .filter(it -> it.principal().equals(principal))
-        .forEach(it -> lines.add(AclSyntax.describe(it) + " (still shared)"));
+        .forEach(it -> lines.add(AclText.describe(it) + " (still shared)"));
     return lines;
   }
 
@@ -175,10 +163,7 @@ abstract class TeamAccessCommand implements Callable<Integer> {
         throw new CommandException("specify the topics with --read or --write");
       }
       return new Planned(
-          new TeamChange.Share(team, acls, false),
-          acls,
-          List.of(),
-          acls.stream().map(AclSyntax::describe).toList());
+          new TeamChange.Share(team, acls, false), acls.stream().map(AclText::describe).toList());
     }
   }
 
@@ -199,11 +184,9 @@ abstract class TeamAccessCommand implements Callable<Integer> {
       }
 
       List<String> lines = new ArrayList<>();
-      acls.forEach(it -> lines.add("removed: " + AclSyntax.describe(it)));
+      acls.forEach(it -> lines.add("removed: " + AclText.describe(it)));
       return new Planned(
           new TeamChange.Share(team, acls, true),
-          List.of(),
-          acls,
           withRemaining(
               lines, shared.stream().filter(it -> !acls.contains(it)).toList(), principal));
     }

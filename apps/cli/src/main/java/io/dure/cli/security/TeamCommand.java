@@ -6,17 +6,15 @@ import static io.dure.text.ProgramName.DURE;
 import io.dure.admin.TeamClient;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.Consequences;
+import io.dure.cli.client.Previews;
 import io.dure.cli.terminal.CommandException;
-import io.dure.cli.terminal.Confirmation;
-import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.SettingWarnings;
 import io.dure.doctor.Finding;
 import io.dure.metadata.team.Team;
 import io.dure.metadata.team.TeamChange;
 import io.dure.metadata.team.TopicRule;
+import io.dure.rpc.ProposedChange;
 import io.dure.rpc.TeamReport;
-import io.dure.security.Acl;
-import io.dure.text.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +35,7 @@ import picocli.CommandLine.Parameters;
       TeamCommand.Alter.class,
       TeamView.ListAll.class,
       TeamView.Show.class,
-      TeamCommand.Delete.class,
+      TeamDeleteCommand.class,
       TeamAccessCommand.Add.class,
       TeamAccessCommand.Remove.class,
       TeamAccessCommand.Share.class,
@@ -69,31 +67,12 @@ public final class TeamCommand {
     }
   }
 
-  /** Describes the effect of a lower storage limit that the team has reached, or may have. */
-  public static Optional<String> storageLoss(TeamReport report, Team wanted) {
-    long limit = wanted.limits().storageBytes().orElse(Long.MAX_VALUE);
-    if (limit >= report.team().limits().storageBytes().orElse(Long.MAX_VALUE)) {
-      return Optional.empty();
-    }
-    Optional<Long> stored = report.usage().map(it -> it.storedBytes());
-    if (stored.orElse(0L) >= limit) {
-      boolean isFull = report.usage().orElseThrow().liveBytes() >= limit;
-      return Optional.of(
-          "the team stores %s, so %s"
-              .formatted(
-                  Bytes.text(stored.orElse(0L)),
-                  isFull ? "its writes will be rejected" : "deleted topics will be erased"));
-    }
-    return report.partitions() > 0 && (stored.isEmpty() || !report.isUsageComplete())
-        ? Optional.of("the team's writes may be rejected, because its size is unknown")
-        : Optional.empty();
-  }
-
   /** Sends a definition, and prints it with the rules that existing topics break. */
-  private static int define(
-      ClusterOptions cluster, TeamClient client, Optional<Team> before, Team team)
+  private static int define(ClusterOptions cluster, TeamClient client, TeamChange.Define change)
       throws Exception {
-    boolean hasChanged = client.change(new TeamChange.Define(before, team));
+    Optional<Team> before = change.expected();
+    Team team = change.definition();
+    boolean hasChanged = client.change(change);
     if (!hasChanged && before.isEmpty()) {
       throw new CommandException("Team '%s' already exists.".formatted(team.name()));
     }
@@ -125,14 +104,23 @@ public final class TeamCommand {
             "Prefix of the team's topics, groups and transactional IDs. Default: the name and a dot.")
     Optional<String> prefix = Optional.empty();
 
+    @Option(
+        names = "--adopt",
+        description =
+            "Hand the topics and backups of a former team with this prefix over to the new one.")
+    boolean adopts;
+
     @Mixin TeamOptions options = new TeamOptions();
 
     @Override
     public Integer call() throws Exception {
       var empty =
           new Team(name, prefix.orElse(Team.defaultPrefix(name)), List.of(), Team.Limits.NONE);
-      Team team = options.applyTo(empty);
-      return define(cluster, client(cluster), Optional.empty(), team);
+      var change = new TeamChange.Define(Optional.empty(), options.applyTo(empty), adopts);
+      SettingWarnings.print(
+          Consequences.warnings(
+              Previews.of(cluster, List.of(new ProposedChange.AlterTeam(change))), false));
+      return define(cluster, client(cluster), change);
     }
   }
 
@@ -168,49 +156,10 @@ public final class TeamCommand {
         }
       }
       Team team = options.applyTo(new Team(name, before.prefix(), rules, before.limits()));
-      return consequences.confirm(cluster, storageLoss(report, team).stream().toList())
-          ? define(cluster, client, Optional.of(before), team)
+      var change = new TeamChange.Define(Optional.of(before), team);
+      return consequences.review(cluster, List.of(new ProposedChange.AlterTeam(change)))
+          ? define(cluster, client, change)
           : 0;
-    }
-  }
-
-  @Command(
-      name = "delete",
-      mixinStandardHelpOptions = true,
-      description = "Delete a team and the ACLs of its roles. Its topics and users remain.")
-  static final class Delete implements Callable<Integer> {
-    @Mixin ClusterOptions cluster = new ClusterOptions();
-
-    @Parameters(paramLabel = "TEAM", description = "Team name.")
-    String name = "";
-
-    @Option(
-        names = {"-y", "--yes"},
-        description = "Do not ask for confirmation.")
-    boolean isConfirmed;
-
-    @Override
-    public Integer call() throws Exception {
-      TeamClient client = client(cluster);
-      TeamReport report = find(client, name);
-      String members = Plural.count(report.members().size(), "member");
-      List<Acl> roles =
-          report.members().stream()
-              .flatMap(it -> it.role().acls(report.team(), it.principal()).stream())
-              .toList();
-      SettingWarnings.print(AccessWarnings.ofTeam(cluster, List.of(), roles));
-      if (!isConfirmed && !report.members().isEmpty()) {
-        Confirmation.require(
-            "Delete team %s, and revoke the permissions of its %s?".formatted(name, members));
-      }
-      client.change(new TeamChange.Delete(name));
-      cluster
-          .format()
-          .print(
-              object("deleted", name),
-              "deleted team %s and the roles of %s\nIts topics remain without limits, and so does the access of users they are shared with."
-                  .formatted(name, members));
-      return 0;
     }
   }
 }

@@ -3,8 +3,10 @@ package io.dure.cli.security;
 import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
+import io.dure.admin.AclText;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.GroupExplanation;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
@@ -83,8 +85,7 @@ final class TeamView {
       table(
           List.of("MEMBER", "ROLE", "OWN QUOTAS"),
           report.members().stream()
-              .map(
-                  it -> row(AclSyntax.user(it.principal()), it.role().text(), quotas(report, it))));
+              .map(it -> row(AclText.user(it.principal()), role(report, it), quotas(report, it))));
       table(
           List.of("TOPIC", "PARTITIONS", "STORED"),
           report.topics().stream()
@@ -93,10 +94,22 @@ final class TeamView {
                       it.name() + (it.isDeleted() ? " (deleted)" : ""),
                       it.partitions(),
                       it.storedBytes().map(Bytes::text).orElse(UNKNOWN))));
-      paragraph(report.shares().stream().map(it -> "shared: " + AclSyntax.describe(it)).toList());
+      paragraph(report.shares().stream().map(it -> "shared: " + AclText.describe(it)).toList());
+      paragraph(
+          GroupExplanation.quotas(cluster).stream()
+              .filter(report::isDelayedBy)
+              .map(GroupExplanation::line)
+              .toList());
       paragraph(findings(report));
       return 0;
     }
+  }
+
+  private static String role(TeamReport report, TeamMember member) {
+    return member.role().text()
+        + (report.incompleteMembers().contains(member.principal())
+            ? " (ACLs missing; repeat team add)"
+            : "");
   }
 
   private static void paragraph(List<String> lines) {
@@ -195,7 +208,14 @@ final class TeamView {
         "rules", team.rules().stream().map(TopicRule::text).toList(),
         "members",
             report.members().stream()
-                .map(it -> object("principal", it.principal(), "role", it.role().text()))
+                .map(it ->
+                    object(
+                        "principal",
+                        it.principal(),
+                        "role",
+                        it.role().text(),
+                        "complete",
+                        !report.incompleteMembers().contains(it.principal())))
                 .toList(),
         "quotas", report.quotas(),
         "shares", AclView.of(report.shares()).json(),

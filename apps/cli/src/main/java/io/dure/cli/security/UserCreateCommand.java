@@ -3,6 +3,7 @@ package io.dure.cli.security;
 import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
+import io.dure.admin.AclText;
 import io.dure.admin.Grant;
 import io.dure.admin.TeamClient;
 import io.dure.cli.client.AclSyntax;
@@ -13,6 +14,7 @@ import io.dure.metadata.team.Team;
 import io.dure.metadata.team.TeamChange;
 import io.dure.metadata.team.TeamRole;
 import io.dure.pki.ClientLogin;
+import io.dure.rpc.ProposedChange;
 import io.dure.security.Acl;
 import io.dure.security.PermissionType;
 import io.dure.security.SaslText;
@@ -93,19 +95,18 @@ final class UserCreateCommand implements Callable<Integer> {
           team.isEmpty()
               ? Optional.empty()
               : Optional.of(TeamCommand.find(teams, team.get()).team());
-      var granted = new ArrayList<>(requested);
-      joined.ifPresent(it -> granted.addAll(teamRole.orElseThrow().acls(it, principal)));
+      List<ProposedChange> changes = new ArrayList<>(List.of(new ProposedChange.CreateUser(name)));
+      joined.ifPresent(it ->
+          changes.add(
+              new ProposedChange.AlterTeam(
+                  new TeamChange.AddMember(it.name(), principal, teamRole.orElseThrow()))));
+      requested.forEach(it -> changes.add(new ProposedChange.AddAcl(it)));
       ClientFiles files = fileOptions.of(name);
       files.requireAbsent();
-      if (!consequences.confirm(
-          cluster,
-          rules.isEmpty()
-              ? List.of()
-              : new AccessWarnings(cluster, admin).ofAcls(rules.get(), granted, List.of()))) {
+      if (!consequences.review(cluster, changes)) {
         return 0;
       }
       List<String> membership = List.of();
-      List<Acl> added;
       try (files) {
         files.prepare(login);
         if (joined.isPresent()) {
@@ -113,17 +114,17 @@ final class UserCreateCommand implements Callable<Integer> {
               new TeamChange.AddMember(joined.get().name(), principal, teamRole.orElseThrow()));
           membership = TeamAccessCommand.describe(joined.get(), principal, teamRole.get());
         }
-        added = AclChangeCommand.add(admin, requested, before);
+        AclChangeCommand.add(admin, requested, before);
         UserPasswordCommand.set(users, login, files);
       }
       AclView all = new AclView(before).forPrincipal(principal);
       List<String> lines = new ArrayList<>();
       lines.add("created " + name);
       lines.addAll(membership);
-      requested.forEach(rule -> lines.add(AclSyntax.describe(rule)));
+      requested.forEach(rule -> lines.add(AclText.describe(rule)));
       all.rules().stream()
           .filter(rule -> !requested.contains(rule))
-          .forEach(rule -> lines.add(AclSyntax.describe(rule) + " (unchanged)"));
+          .forEach(rule -> lines.add(AclText.describe(rule) + " (unchanged)"));
       if (rules.isEmpty()) {
         lines.add("The user has all permissions because ACLs are disabled.");
       } else if (requested.isEmpty() && team.isEmpty() && all.rules().isEmpty()) {
@@ -133,8 +134,6 @@ final class UserCreateCommand implements Callable<Integer> {
                 + " acl add "
                 + ShellWord.quote(name)
                 + " --read TOPIC");
-      } else {
-        lines.addAll(AclChangeCommand.warnings(admin, before, added));
       }
       lines.addAll(ClientFileOptions.advice(files, login, password.isGenerated(), example()));
       cluster

@@ -4,8 +4,10 @@ import static io.dure.text.Json.object;
 
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.Consequences;
+import io.dure.cli.client.Previews;
 import io.dure.cli.terminal.CommandException;
 import io.dure.pki.ClientLogin;
+import io.dure.rpc.ProposedChange;
 import io.dure.text.ShellWord;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -67,15 +69,12 @@ final class UserPasswordCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** The brokers would list this command among the clients of its own user. */
-  private List<String> lockedOut() {
-    if (cluster.settings().loginName().equals(Optional.of(name))) {
-      return List.of();
-    }
-    var warnings = new ArrayList<>(AccessWarnings.ofPassword(cluster, name));
+  private List<String> lockedOut() throws InterruptedException {
+    var change = new ProposedChange.ReplacePassword(name);
+    var warnings = new ArrayList<>(consequences.warnings(Previews.of(cluster, List.of(change))));
     if (!warnings.isEmpty()) {
       warnings.add(
-          "the next login with that password fails; %s accepts both passwords for a while"
+          "%s accepts both passwords for a while"
               .formatted(cluster.command("user rotate " + ShellWord.quote(name))));
     }
     return warnings;

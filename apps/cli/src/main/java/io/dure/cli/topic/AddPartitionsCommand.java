@@ -4,12 +4,12 @@ import static io.dure.text.Json.object;
 
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.Consequences;
-import io.dure.cli.client.OptionalDetails;
+import io.dure.cli.client.Previews;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.Topics;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
-import io.dure.config.TopicKeys;
+import io.dure.rpc.ProposedChange;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.List;
@@ -88,14 +88,8 @@ final class AddPartitionsCommand implements Callable<Integer>, RequiredAccess.Kn
 
   private List<String> losses(Admin admin) throws ExecutionException, InterruptedException {
     add(admin, true); // a rejected change loses nothing
-    var losses = new TopicLosses(cluster, admin);
-    losses.ofNewPartitions(
-        name,
-        OptionalDetails.topicSettings(admin, name)
-            .map(it -> TopicKeys.CLEANUP_POLICY.get(it).contains("compact")));
-    return losses.estimate().getOrDefault(name, List.of()).stream()
-        .map(it -> "topic %s: this %s; partitions cannot be removed".formatted(name, it))
-        .toList();
+    return consequences.warnings(
+        Previews.of(cluster, List.of(new ProposedChange.AddPartitions(name, total))));
   }
 
   private void add(Admin admin, boolean validateOnly)

@@ -152,12 +152,12 @@ final class ReassignCommand implements Callable<Integer>, RequiredAccess.Known {
         plan.entrySet().stream()
             .anyMatch(it ->
                 it.getValue().size() == 2 && replicas(topic, it.getKey().partition()).size() != 2);
-    if (becomesTwo && consequences.isDryRun()) {
-      var forecast = new RemovalForecast(cluster, admin, List.of(name));
-      if (forecast.withUnknownSettings().isEmpty()
-          && TwoReplicas.needsThird(2, forecast.overrides(name))) {
-        throw new CommandException(TopicTexts.twoReplicas(name));
-      }
+    if (becomesTwo
+        && consequences.isDryRun()
+        && OptionalDetails.topicOverrides(admin, name)
+            .filter(it -> TwoReplicas.needsThird(2, it))
+            .isPresent()) {
+      throw new CommandException(TopicTexts.twoReplicas(name));
     }
   }
 

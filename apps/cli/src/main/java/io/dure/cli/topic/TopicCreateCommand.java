@@ -5,8 +5,10 @@ import static io.dure.text.ProgramName.DURE;
 
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterView;
+import io.dure.cli.client.Consequences;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.client.OptionalDetails;
+import io.dure.cli.client.Previews;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.Topics;
 import io.dure.cli.terminal.CommandException;
@@ -20,6 +22,7 @@ import io.dure.config.Setting;
 import io.dure.config.Settings;
 import io.dure.config.StorageKeys;
 import io.dure.config.TopicKeys;
+import io.dure.rpc.ProposedChange;
 import io.dure.text.Json;
 import io.dure.text.TopicTexts;
 import java.util.ArrayList;
@@ -108,6 +111,11 @@ final class TopicCreateCommand implements Callable<Integer>, RequiredAccess.Know
             .toList();
     try (Admin admin = cluster.connection().majorityAdmin()) {
       Set<String> before = Topics.names(admin);
+      var creations =
+          topics.stream()
+              .filter(it -> !before.contains(it.name()))
+              .map(it -> new ProposedChange.CreateTopic(it.name()));
+      SettingWarnings.print(Consequences.warnings(Previews.of(cluster, creations.toList()), false));
       double closedBefore = closedConnections(admin);
       CreateTopicsResult results = admin.createTopics(topics);
       List<String> warnings = SettingWarnings.print(Scope.TOPIC, configs.keySet());

@@ -6,19 +6,20 @@ import static io.dure.text.ProgramName.DURE;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.Consequences;
 import io.dure.cli.client.DeletionResult;
-import io.dure.cli.client.FullTeam;
+import io.dure.cli.client.Previews;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.TopicNames;
 import io.dure.cli.client.Topics;
 import io.dure.cli.terminal.CommandWords;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
-import io.dure.config.TopicKeys;
 import io.dure.rpc.AdminRequest.ListDeletedTopics;
+import io.dure.rpc.ProposedChange;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,14 +28,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.internals.Topic;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -75,12 +74,18 @@ final class TopicDeleteCommand implements Callable<Integer> {
       Optional<TopicPurge.Selection> purged =
           erases ? Optional.of(purge.select(cluster, admin, names)) : Optional.empty();
       List<String> live = purged.map(it -> List.copyOf(it.live().keySet())).orElse(names);
-      var forecast = new RemovalForecast(cluster, admin, live);
       if (consequences.isDryRun()) {
         Topics.describe(admin, live);
-        forecast.requireDeletable();
       }
-      List<String> warnings = warnings(forecast, names, erases);
+      var changes = live.stream().map(it -> new ProposedChange.DeleteTopic(it, erases)).toList();
+      var warnings = new ArrayList<>(consequences.warnings(Previews.of(cluster, changes)));
+      var retained = new LinkedHashSet<>(names);
+      live.forEach(retained::remove);
+      if (!retained.isEmpty()) {
+        warnings.add(
+            "this erases the deleted %s permanently"
+                .formatted(Plural.shortList("topic", retained)));
+      }
       String question = erases ? "Erase " + count + " permanently?" : "Delete " + count + "?";
       if (!(topics.isRegex
           ? consequences.require(cluster, warnings, question)
@@ -116,37 +121,6 @@ final class TopicDeleteCommand implements Callable<Integer> {
       }
       return 0;
     }
-  }
-
-  private List<String> warnings(RemovalForecast forecast, List<String> names, boolean erases)
-      throws InterruptedException {
-    var warnings = new ArrayList<String>();
-    BiConsumer<List<String>, String> add =
-        (topics, text) -> {
-          if (!topics.isEmpty()) {
-            warnings.add(text.formatted(Plural.shortList("topic", topics)));
-          }
-        };
-    if (erases) {
-      add.accept(names, "this erases %s permanently");
-    } else {
-      add.accept(
-          forecast.with(TopicKeys.RESTORE_WINDOW_MS.key(), "0"),
-          "this erases %s permanently, because restore.window.ms is 0");
-      add.accept(
-          FullTeam.among(cluster, names),
-          "this erases %s permanently if the space is needed, because the team has reached its storage limit");
-      add.accept(
-          forecast.withUnknownSettings(),
-          "the settings of %s cannot be read, so the deletion may be permanent");
-    }
-    add.accept(
-        names.stream().filter(Topic::isInternal).toList(),
-        "deleting the internal %s permanently erases the state of all its groups or transactions");
-    add.accept(
-        forecast.with(TopicKeys.DEAD_LETTER_QUEUE.key(), "true"),
-        "a queue that writes its dead letters to %s will keep its failing records pending");
-    return warnings;
   }
 
   /**

@@ -21,6 +21,7 @@ import io.dure.rpc.BackupAdminRequest.DescribeTiers;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.text.Json;
+import io.dure.text.PrintableText;
 import io.dure.text.Units;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -232,7 +233,9 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
                   total.flatMap(TierUsage::uploadLagMs).map(Units::formatDuration).orElse("-")));
       printTierProblems(topic.name(), output);
     }
-    Map<String, String> settings = overrides.getOrDefault(topic.name(), Map.of());
+    Map<String, String> settings = new TreeMap<>(overrides.getOrDefault(topic.name(), Map.of()));
+    Optional.ofNullable(settings.remove(TopicKeys.DESCRIPTION.key()))
+        .ifPresent(it -> output.line("  description " + PrintableText.escape(it)));
     if (!settings.isEmpty()) {
       output.line(
           settings.entrySet().stream()

@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
  * The options {@code --purge} and {@code --id} of {@code dure topic delete}. All names are resolved
  * before anything is erased.
  */
-final class TopicPurge {
+public final class TopicPurge {
   @Option(
       names = "--purge",
       description =
@@ -103,7 +103,7 @@ final class TopicPurge {
   }
 
   /** Erases one topic at a time, so that an interruption leaves at most one merely deleted. */
-  private static List<PurgeTopic.Response> erase(
+  public static List<PurgeTopic.Response> erase(
       Admin admin, DureAdmin dure, Collection<Uuid> live, List<TopicId> deleted)
       throws ExecutionException, InterruptedException {
     int total = live.size() + deleted.size();

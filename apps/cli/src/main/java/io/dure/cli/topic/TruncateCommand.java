@@ -7,19 +7,23 @@ import io.dure.admin.Position;
 import io.dure.admin.Position.Resolved;
 import io.dure.admin.RecordLoss;
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.Consequences;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.client.Positions;
+import io.dure.cli.client.Previews;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.Topics;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.CommandWords;
 import io.dure.cli.terminal.Confirmation;
 import io.dure.cli.terminal.Plural;
+import io.dure.cli.terminal.SettingWarnings;
 import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.rpc.MirrorAdminRequest.DescribeMirrors;
+import io.dure.rpc.ProposedChange;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.text.Json;
@@ -97,9 +101,11 @@ final class TruncateCommand implements Callable<Integer>, RequiredAccess.Known {
           Positions.requireInRange(each);
         }
       }
-      if (dryRun) {
-        new RemovalForecast(cluster, admin, List.of(name)).requireTruncatable();
-      }
+      Map<Integer, Long> offsets =
+          plan.stream()
+              .collect(Collectors.toMap(it -> it.partition().partition(), Resolved::offset));
+      var change = new ProposedChange.TruncateTopic(name, offsets);
+      SettingWarnings.print(Consequences.warnings(Previews.of(cluster, List.of(change)), dryRun));
       if (dryRun || !yes) {
         show(plan, false);
         if (dryRun) {

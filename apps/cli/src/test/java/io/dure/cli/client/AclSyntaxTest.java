@@ -3,6 +3,7 @@ package io.dure.cli.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dure.admin.AclText;
 import io.dure.cli.security.AclBindings;
 import io.dure.cli.security.PermissionOptions;
 import io.dure.security.Acl;
@@ -50,11 +51,11 @@ class AclSyntaxTest {
 
   @Test
   void aclIsFormattedAsSentence() {
-    assertThat(AclSyntax.describe(acl(PermissionType.ALLOW, AclOperation.READ, "orders-*")))
+    assertThat(AclText.describe(acl(PermissionType.ALLOW, AclOperation.READ, "orders-*")))
         .isEqualTo("billing may read topic orders-*");
-    assertThat(AclSyntax.describe(acl(PermissionType.DENY, AclOperation.ALTER_CONFIGS, "*")))
+    assertThat(AclText.describe(acl(PermissionType.DENY, AclOperation.ALTER_CONFIGS, "*")))
         .isEqualTo("billing may not alter-configs every topic");
-    assertThat(AclSyntax.describe(acl(PermissionType.DENY, AclOperation.ALL, "orders")))
+    assertThat(AclText.describe(acl(PermissionType.DENY, AclOperation.ALL, "orders")))
         .isEqualTo("billing may not perform any operation on topic orders");
     var allUsers =
         new Acl(
@@ -63,7 +64,7 @@ class AclSyntaxTest {
             "10.0.0.7",
             AclOperation.ALL,
             PermissionType.ALLOW);
-    assertThat(AclSyntax.describe(allUsers))
+    assertThat(AclText.describe(allUsers))
         .isEqualTo("all users may perform any operation on the cluster from 10.0.0.7");
   }
 

@@ -2,6 +2,7 @@ package io.dure.cli.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.cli.client.GroupExplanation;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
@@ -33,7 +34,14 @@ class GroupViewTest {
   }
 
   private static GroupView group(GroupView.PartitionState... partitions) {
-    return new GroupView("billing", "Stable", "Consumer", 1, List.of(partitions), Optional.empty());
+    return new GroupView(
+        "billing",
+        "Stable",
+        "Consumer",
+        1,
+        List.of(partitions),
+        Optional.empty(),
+        GroupExplanation.NONE);
   }
 
   private static GroupView.PartitionState partitionState(Optional<Long> committed) {

@@ -3,6 +3,7 @@ package io.dure.cli.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dure.admin.DeadLetterSetup;
 import io.dure.admin.Position;
 import io.dure.cli.client.ShareGroups;
 import io.dure.config.GroupKeys;
@@ -19,7 +20,7 @@ class QueueSettingOptionsTest {
       String group, Map<String, String> current, String... args) {
     var options = new QueueSettingOptions();
     new CommandLine(options).setCaseInsensitiveEnumValuesAllowed(true).parseArgs(args);
-    return options.changes(group, current, "dlq.");
+    return options.changes(group, current, new DeadLetterSetup("dlq."));
   }
 
   @Test

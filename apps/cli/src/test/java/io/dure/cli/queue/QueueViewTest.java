@@ -3,6 +3,7 @@ package io.dure.cli.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.admin.QueueTotals;
+import io.dure.cli.client.GroupExplanation;
 import io.dure.rpc.QueueReport;
 import io.dure.rpc.ShareStatus;
 import io.dure.rpc.ShareSummary;
@@ -41,7 +42,8 @@ class QueueViewTest {
                       true,
                       Optional.empty())),
               Optional.empty(),
-              1_000));
+              1_000),
+          GroupExplanation.NONE);
 
   @Test
   void waitingIsTheRestOfTheLag() {

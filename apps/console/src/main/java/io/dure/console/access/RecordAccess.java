@@ -1,10 +1,10 @@
 package io.dure.console.access;
 
-import io.dure.operations.ClusterClient.Rejected;
-import io.dure.operations.NodeView;
 import io.dure.http.Page;
 import io.dure.http.Response;
 import io.dure.metadata.TopicOwner.Action;
+import io.dure.operations.ClusterClient.Rejected;
+import io.dure.operations.NodeView;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 

@@ -1,9 +1,12 @@
 package io.dure.console.access;
 
-import io.dure.operations.ClusterClient.Rejected;
 import io.dure.http.login.Accounts;
 import io.dure.http.login.ConsoleUser;
 import io.dure.metadata.Access;
+import io.dure.metadata.team.TeamMember;
+import io.dure.metadata.team.TeamOwner;
+import io.dure.operations.ClusterClient.Rejected;
+import io.dure.operations.NodeView;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.Optional;
@@ -48,6 +51,21 @@ public record UserPermissions(ConsoleUser user, Optional<Accounts> accounts) {
   /** Returns whether the console should offer cluster-wide views. */
   public boolean showsCluster() {
     return showsOnCluster(AclOperation.DESCRIBE);
+  }
+
+  /** Returns the team of which the user is a member. */
+  public Optional<String> teamIn(NodeView node) {
+    return node.image().teams().member(user.principal()).map(TeamMember::team);
+  }
+
+  /** Returns whether the user may see every client of a topic, as the owner of its team may. */
+  public boolean seesClientsOf(NodeView node, String topic) {
+    return showsCluster()
+        || node.security()
+            .authorizer()
+            .flatMap(it -> TeamOwner.of(user.principal(), node.image(), it))
+            .filter(it -> it.obstacleToObserve(topic).isEmpty())
+            .isPresent();
   }
 
   /**

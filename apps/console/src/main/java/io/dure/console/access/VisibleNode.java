@@ -2,9 +2,9 @@ package io.dure.console.access;
 
 import io.dure.base.Identity;
 import io.dure.base.NodeId;
-import io.dure.operations.NodeView;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
+import io.dure.operations.NodeView;
 import io.dure.rpc.TeamReport;
 import io.dure.rpc.TypedRequest;
 import java.security.Security;

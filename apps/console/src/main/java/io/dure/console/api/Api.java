@@ -2,16 +2,16 @@ package io.dure.console.api;
 
 import io.dure.console.access.UserPermissions;
 import io.dure.console.access.VisibleNode;
-import io.dure.operations.ClusterClient;
-import io.dure.operations.ClusterReader;
-import io.dure.operations.Doctor;
 import io.dure.console.node.Events;
-import io.dure.operations.GroupLag;
-import io.dure.operations.NodeView;
 import io.dure.console.records.RecordEditor;
 import io.dure.http.Page;
 import io.dure.http.Query;
 import io.dure.http.Response;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.ClusterReader;
+import io.dure.operations.Doctor;
+import io.dure.operations.GroupLag;
+import io.dure.operations.NodeView;
 import java.io.IOException;
 
 /**
@@ -74,7 +74,8 @@ public final class Api implements Page {
 
   public static Response response(ClusterClient.Rejected rejected) {
     var response =
-        Response.rejected(rejected.status(), String.valueOf(rejected.getMessage()), rejected.code());
+        Response.rejected(
+            rejected.status(), String.valueOf(rejected.getMessage()), rejected.code());
     return rejected.retryAfterSeconds() == 0
         ? response
         : response.with("Retry-After", String.valueOf(rejected.retryAfterSeconds()));

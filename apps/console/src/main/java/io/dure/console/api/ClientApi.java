@@ -2,13 +2,13 @@ package io.dure.console.api;
 
 import static org.apache.kafka.common.config.ConfigResource.Type.CLIENT_METRICS;
 
-import io.dure.operations.ClusterClient;
 import io.dure.console.node.LocalNode;
-import io.dure.operations.NodeView;
-import io.dure.operations.PeerConsoles;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.metadata.ConfigResource;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.NodeView;
+import io.dure.operations.PeerConsoles;
 import io.dure.rpc.ConsoleRequest.Clients;
 import io.dure.text.JsonWriter;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.dure.console.api;
 
-import io.dure.operations.ClusterReader;
 import io.dure.http.Query;
 import io.dure.http.Response;
+import io.dure.operations.ClusterReader;
 import io.dure.rpc.ClientAdminRequest.ListClients;
 import io.dure.rpc.ClientAdminRequest.Order;
 import io.dure.rpc.ClientAdminRequest.Scope;

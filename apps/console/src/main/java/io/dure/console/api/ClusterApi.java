@@ -4,13 +4,10 @@ import io.dure.base.ClusterIds;
 import io.dure.base.Identity;
 import io.dure.base.NodeId;
 import io.dure.console.access.UserPermissions;
-import io.dure.operations.ClusterReader;
 import io.dure.console.node.Event;
 import io.dure.console.node.Events;
 import io.dure.console.node.History;
-import io.dure.operations.NodeView;
 import io.dure.console.node.PartitionSummary;
-import io.dure.operations.PeerConsoles;
 import io.dure.console.security.SecurityApi;
 import io.dure.doctor.BalanceCheck;
 import io.dure.http.Query;
@@ -20,6 +17,9 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.model.BalanceOutlook;
+import io.dure.operations.ClusterReader;
+import io.dure.operations.NodeView;
+import io.dure.operations.PeerConsoles;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.ConsoleRequest.MetricsHistory;
 import io.dure.rpc.ConsoleRequest.Sizes;
@@ -134,6 +134,7 @@ final class ClusterApi {
                 "events",
                 seesCluster ? events(after).stream().map(EventRow::new).toList() : List.of())
             .put("user", permissions.user().name())
+            .put("team", permissions.teamIn(nodeView))
             .put("session", permissions.user().hasSession())
             .put("may", may)
             .end()

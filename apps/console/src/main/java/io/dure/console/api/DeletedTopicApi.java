@@ -1,10 +1,10 @@
 package io.dure.console.api;
 
 import io.dure.console.access.UserPermissions;
-import io.dure.operations.ClusterClient;
-import io.dure.operations.ClusterReader;
 import io.dure.http.Query;
 import io.dure.http.Response;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.ClusterReader;
 import io.dure.rpc.AdminRequest.ListDeletedTopics;
 import io.dure.rpc.AdminRequest.PurgeTopic;
 import io.dure.rpc.AdminRequest.RestoreTopic;

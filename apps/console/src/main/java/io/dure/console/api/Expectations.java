@@ -1,8 +1,8 @@
 package io.dure.console.api;
 
+import io.dure.http.Query;
 import io.dure.operations.ClusterClient.Rejected;
 import io.dure.operations.NodeView;
-import io.dure.http.Query;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -2,9 +2,7 @@ package io.dure.console.api;
 
 import io.dure.base.Endpoint;
 import io.dure.console.access.UserPermissions;
-import io.dure.operations.Doctor;
 import io.dure.console.node.Events;
-import io.dure.operations.NodeView;
 import io.dure.doctor.AddressCheck;
 import io.dure.doctor.BackupCheck;
 import io.dure.doctor.Checkup;
@@ -17,6 +15,8 @@ import io.dure.http.Response;
 import io.dure.metadata.BrokerImage;
 import io.dure.model.BackupHealth;
 import io.dure.model.BackupStatus;
+import io.dure.operations.Doctor;
+import io.dure.operations.NodeView;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.io.IOException;

@@ -2,6 +2,8 @@ package io.dure.console.api;
 
 import io.dure.admin.OffsetReset;
 import io.dure.admin.OffsetUndo;
+import io.dure.http.Query;
+import io.dure.http.Response;
 import io.dure.operations.ClusterClient;
 import io.dure.operations.ClusterReader;
 import io.dure.operations.GroupLag;
@@ -9,8 +11,6 @@ import io.dure.operations.GroupReader.Committed;
 import io.dure.operations.GroupReader.Group;
 import io.dure.operations.NodeView;
 import io.dure.operations.TopicStatistics;
-import io.dure.http.Query;
-import io.dure.http.Response;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;

@@ -4,20 +4,23 @@ import io.dure.admin.LagDiagnosis;
 import io.dure.admin.StreamsDescription;
 import io.dure.admin.TopologyProblem;
 import io.dure.console.access.UserPermissions;
+import io.dure.http.Query;
+import io.dure.http.Response;
+import io.dure.model.LagPoint;
+import io.dure.model.LagProblem;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.ClusterReader;
 import io.dure.operations.GroupLag;
 import io.dure.operations.GroupProgress;
 import io.dure.operations.GroupReader.Group;
 import io.dure.operations.GroupReader.Member;
 import io.dure.operations.NodeView;
-import io.dure.http.Query;
-import io.dure.http.Response;
-import io.dure.model.LagPoint;
-import io.dure.model.LagProblem;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.text.JsonWriter;
 import io.dure.text.JsonWriter.Inline;
+import io.dure.text.QuotaWait;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -28,7 +31,12 @@ import java.util.stream.Collectors;
  * Serves a consumer or streams group with its members, its lag, and the trend and diagnosis of the
  * lag.
  */
-record GroupApi(NodeView nodeView, GroupLag lag, UserPermissions permissions, boolean mayWrite) {
+record GroupApi(
+    NodeView nodeView,
+    ClusterReader reader,
+    GroupLag lag,
+    UserPermissions permissions,
+    boolean mayWrite) {
   private static final int PARTITIONS_PER_PAGE = 100;
   private static final int MEMBERS_PER_PAGE = 100;
   private static final int MAX_NAMED_PARTITIONS = 5;
@@ -36,11 +44,16 @@ record GroupApi(NodeView nodeView, GroupLag lag, UserPermissions permissions, bo
   /** Returns the progress of a group on one topic, or on all topics that the user may describe. */
   GroupProgress progress(Group group, Optional<String> topic) {
     return GroupProgress.of(
-        group, lag, name -> topic.map(name::equals).orElse(true) && permissions.showsTopic(name));
+        group, lag, name -> topic.map(name::equals).orElse(true), permissions::showsTopic);
   }
 
   /** Opens the JSON object of a group. The caller must close it. */
   void write(JsonWriter json, Group group, Optional<GroupProgress> progress) {
+    write(json, group, progress, false);
+  }
+
+  private void write(
+      JsonWriter json, Group group, Optional<GroupProgress> progress, boolean isThrottled) {
     List<GroupLag.Lag> lags = progress.map(GroupProgress::lags).orElse(List.of());
     json.begin()
         .put("id", group.id())
@@ -50,6 +63,7 @@ record GroupApi(NodeView nodeView, GroupLag lag, UserPermissions permissions, bo
     progress.ifPresent(known ->
         json.put("commits", lags.size())
             .put("unmeasured", known.unmeasured())
+            .put("hidden", known.hidden())
             .put("untimed", known.untimed())
             .put("deleted", known.deleted()));
     json.put("topics", progress.map(known -> known.topics().size()).orElse(0))
@@ -57,7 +71,7 @@ record GroupApi(NodeView nodeView, GroupLag lag, UserPermissions permissions, bo
         .put("seconds", lags.stream().mapToDouble(GroupLag.Lag::seconds).max().orElse(0));
     progress.ifPresent(known -> {
       LagDiagnosis.Facts facts = known.facts(group, lag.monitor(), nodeView.wallMs());
-      write(json, facts.diagnosis(), facts.trend());
+      write(json, facts.diagnosis().given(known.hidden() > 0, isThrottled), facts.trend());
       json.put("problem", facts.problem(group.id()).map(LagProblem::kind));
     });
   }
@@ -80,7 +94,9 @@ record GroupApi(NodeView nodeView, GroupLag lag, UserPermissions permissions, bo
     GroupProgress progress = progress(group, Optional.empty());
     List<GroupLag.Lag> lags = progress.lags();
     var json = new JsonWriter();
-    write(json, group, Optional.of(progress));
+    List<QuotaWait> quotas = quotas(reader, group);
+    write(json, group, Optional.of(progress), !quotas.isEmpty());
+    json.put("throttled", quotas);
     Paging paging = Paging.of(query, "from", lags, PARTITIONS_PER_PAGE);
     json.members(paging).put("lags", paging.map(sorted(lags), it -> row(it, progress)));
     json.put("uncommitted", uncommitted(progress, query));
@@ -105,6 +121,18 @@ record GroupApi(NodeView nodeView, GroupLag lag, UserPermissions permissions, bo
     json.put("topicNames", progress.topics());
     json.put("may", new May(offers(AclOperation.READ, group), offers(AclOperation.DELETE, group)));
     return Response.json(json.end().toString());
+  }
+
+  /** Returns the quotas that delay a group. Its page does not depend on them. */
+  static List<QuotaWait> quotas(ClusterReader reader, Group group) {
+    try {
+      return reader
+          .explain(List.of(group.id()))
+          .quotasOfGroups()
+          .getOrDefault(group.id(), List.of());
+    } catch (ClusterClient.Rejected _) {
+      return List.of();
+    }
   }
 
   private boolean offers(AclOperation operation, Group group) {

@@ -1,13 +1,13 @@
 package io.dure.console.api;
 
+import io.dure.http.Query;
+import io.dure.http.Response;
 import io.dure.operations.ClusterClient;
 import io.dure.operations.GroupProgress;
 import io.dure.operations.GroupReader.Group;
 import io.dure.operations.GroupReader.Listing;
 import io.dure.operations.LagMonitor.TopicLag;
 import io.dure.operations.NodeView;
-import io.dure.http.Query;
-import io.dure.http.Response;
 import io.dure.text.JsonWriter;
 import java.util.ArrayList;
 import java.util.Comparator;

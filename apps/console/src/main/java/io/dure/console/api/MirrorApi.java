@@ -1,9 +1,6 @@
 package io.dure.console.api;
 
 import io.dure.base.NodeId;
-import io.dure.operations.ClusterClient;
-import io.dure.operations.MirrorLookup;
-import io.dure.operations.NodeView;
 import io.dure.doctor.Checkup;
 import io.dure.doctor.MirrorCheck;
 import io.dure.http.Query;
@@ -11,6 +8,9 @@ import io.dure.http.Response;
 import io.dure.model.CopySeal;
 import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorPhase;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.MirrorLookup;
+import io.dure.operations.NodeView;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorProblems;
 import io.dure.rpc.MirrorReport;

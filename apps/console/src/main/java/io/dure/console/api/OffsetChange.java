@@ -2,11 +2,11 @@ package io.dure.console.api;
 
 import io.dure.admin.Position;
 import io.dure.admin.Position.Resolved;
+import io.dure.http.Query;
+import io.dure.metadata.TopicImage;
 import io.dure.operations.ClusterClient;
 import io.dure.operations.ClusterReader;
 import io.dure.operations.TopicStatistics;
-import io.dure.http.Query;
-import io.dure.metadata.TopicImage;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;

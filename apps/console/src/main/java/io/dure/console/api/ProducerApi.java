@@ -1,10 +1,10 @@
 package io.dure.console.api;
 
 import io.dure.base.NodeId;
-import io.dure.operations.NodeView;
-import io.dure.operations.PeerConsoles;
 import io.dure.http.Query;
 import io.dure.http.Response;
+import io.dure.operations.NodeView;
+import io.dure.operations.PeerConsoles;
 import io.dure.rpc.AdminRequest.ListTopicProducers;
 import io.dure.rpc.TopicProducer;
 import java.util.List;

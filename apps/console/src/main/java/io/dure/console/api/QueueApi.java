@@ -5,14 +5,14 @@ import io.dure.admin.LagDiagnosis.Kind;
 import io.dure.admin.QueueTotals;
 import io.dure.config.Scope;
 import io.dure.console.access.UserPermissions;
-import io.dure.operations.ClusterClient;
-import io.dure.operations.ClusterReader;
-import io.dure.operations.GroupLag;
-import io.dure.operations.GroupReader.Group;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.metadata.ClusterImage;
 import io.dure.model.LagPoint;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.ClusterReader;
+import io.dure.operations.GroupLag;
+import io.dure.operations.GroupReader.Group;
 import io.dure.rpc.AdminRequest.DescribeDeadRecords;
 import io.dure.rpc.AdminRequest.ListQueuedRecords;
 import io.dure.rpc.AdminRequest.RedriveRecords;
@@ -48,8 +48,9 @@ record QueueApi(
    * The state of a share group.
    *
    * @param partitions those of the report's partitions that the user may see
+   * @param hidden the number of those that it may not see
    */
-  record Queue(Group group, QueueReport report, List<Partition> partitions) {
+  record Queue(Group group, QueueReport report, List<Partition> partitions, int hidden) {
     List<String> topics() {
       return partitions.stream().map(Partition::topic).distinct().toList();
     }
@@ -68,19 +69,19 @@ record QueueApi(
   /** Returns the state on one topic, or on all topics that the user may describe. */
   Queue measure(Group group, Optional<String> topic) {
     QueueReport report = lag.reader().queue(group.id());
-    return new Queue(
-        group,
-        report,
+    List<Partition> selected =
         report.partitions().stream()
-            .filter(it ->
-                topic.map(it.topic()::equals).orElse(true) && permissions.showsTopic(it.topic()))
-            .toList());
+            .filter(it -> topic.map(it.topic()::equals).orElse(true))
+            .toList();
+    List<Partition> visible =
+        selected.stream().filter(it -> permissions.showsTopic(it.topic())).toList();
+    return new Queue(group, report, visible, selected.size() - visible.size());
   }
 
   /** Opens the JSON object of a group. The caller must close it. */
   void write(JsonWriter json, Queue queue) {
     Group group = queue.group();
-    QueueTotals totals = QueueTotals.of(queue.partitions());
+    QueueTotals totals = QueueTotals.of(queue.partitions()).plusUnmeasured(queue.hidden());
     Set<String> topics = Set.copyOf(queue.topics());
     List<LagPoint> trend =
         new ArrayList<>(lag.monitor().history().of(group.id(), topics::contains));
@@ -94,9 +95,14 @@ record QueueApi(
         .put("coordinator", group.coordinator().value())
         .put("topics", topics.size())
         .put("seconds", -1)
+        .put("hidden", queue.hidden())
         .members(totals);
 
-    GroupApi.write(json, new LagDiagnosis(diagnose(queue, totals, trend), List.of()), trend);
+    GroupApi.write(
+        json,
+        new LagDiagnosis(diagnose(queue, totals, trend), List.of())
+            .given(queue.hidden() > 0, false),
+        trend);
   }
 
   private static Kind diagnose(Queue queue, QueueTotals totals, List<LagPoint> trend) {
@@ -120,6 +126,7 @@ record QueueApi(
     Paging paging = Paging.of(query, "from", queue.partitions(), PARTITIONS_PER_PAGE);
     json.members(paging);
     json.put("partitions", paging.map(queue.partitions(), it -> row(it, queue.report().wallMs())));
+    json.put("throttled", GroupApi.quotas(cluster, group));
     json.put("problems", problems(queue)).put("members", members(queue));
     if (permissions.shows(AclOperation.DESCRIBE_CONFIGS, ResourceType.GROUP, group.id())) {
       json.put("settings", settings(group));

@@ -1,9 +1,6 @@
 package io.dure.console.api;
 
 import io.dure.base.NodeId;
-import io.dure.operations.ClusterClient;
-import io.dure.operations.NodeView;
-import io.dure.operations.PeerConsoles;
 import io.dure.console.records.LeaderPages;
 import io.dure.console.records.PageOrder;
 import io.dure.console.records.RecordJson;
@@ -14,6 +11,9 @@ import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.metadata.TopicImage;
 import io.dure.model.TierUsage;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.NodeView;
+import io.dure.operations.PeerConsoles;
 import io.dure.rpc.BackupAdminRequest.DescribeTiers;
 import io.dure.rpc.ConsoleRequest;
 import io.dure.rpc.ConsoleRequest.Content;

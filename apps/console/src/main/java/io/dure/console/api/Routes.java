@@ -7,14 +7,7 @@ import static io.dure.security.AclOperation.DESCRIBE_CONFIGS;
 
 import io.dure.console.access.RecordAccess;
 import io.dure.console.access.UserPermissions;
-import io.dure.operations.ClusterClient;
-import io.dure.operations.ClusterReader;
-import io.dure.operations.Doctor;
 import io.dure.console.node.Events;
-import io.dure.operations.GroupLag;
-import io.dure.operations.GroupReader.Group;
-import io.dure.operations.NodeView;
-import io.dure.operations.TopicStatistics;
 import io.dure.console.records.RecordEditor;
 import io.dure.console.security.AclApi;
 import io.dure.console.security.QuotaApi;
@@ -25,6 +18,13 @@ import io.dure.http.Page;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.metadata.ClusterImage;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.ClusterReader;
+import io.dure.operations.Doctor;
+import io.dure.operations.GroupLag;
+import io.dure.operations.GroupReader.Group;
+import io.dure.operations.NodeView;
+import io.dure.operations.TopicStatistics;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.HashMap;
@@ -99,7 +99,17 @@ final class Routes {
     get("topic/summary", query -> topics.summary(query, statistics));
     get("rights", topics::offered);
     get("topic/rates", new TopicRateApi(node, reader)::list);
-    get("topic/producers", DESCRIBE, new ProducerApi(node)::list);
+    get(
+        "topic/producers",
+        query -> {
+          if (!permissions.seesClientsOf(node, query.required("topic"))) {
+            permissions.requireOnCluster(DESCRIBE);
+          }
+          return new ProducerApi(node).list(query);
+        });
+    var team = new TeamPageApi(node, reader, permissions);
+    get("topic/consumers", team::consumers);
+    get("team", team::one);
     get("topic/schemas", new SchemaApi(node, reader)::ofTopic);
     get("schema", new SchemaApi(node, reader)::version);
     get("topic/settings", topicActions::settings);
@@ -131,7 +141,7 @@ final class Routes {
     post("messages", ofTopic(writes::write));
     post("record/resend", ofTopic(writes::resend));
 
-    var groups = new GroupApi(node, lag, permissions, mayWrite);
+    var groups = new GroupApi(node, reader, lag, permissions, mayWrite);
     var queues = new QueueApi(reader, lag, permissions, mayWrite);
     var groupActions = new GroupActions(node, reader, lag, visibleGroups);
     get("groups", new GroupList(node, visibleGroups, groups, queues)::list);
@@ -158,7 +168,8 @@ final class Routes {
         });
     post("group/redrive", ofTopic(queues::redrive));
 
-    var acls = new AclApi(node, permissions.user());
+    var acls = new AclApi(node, permissions);
+    get("preview", new PreviewApi(reader, topicActions, acls)::preview);
     var users = new UserApi(node, acls, permissions);
     var quotas = new QuotaApi(node);
     get("security", new SecurityApi(node, permissions, mayWrite)::summary);

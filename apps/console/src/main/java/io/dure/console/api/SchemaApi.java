@@ -1,11 +1,11 @@
 package io.dure.console.api;
 
 import io.dure.admin.RegistryClient;
+import io.dure.http.Query;
+import io.dure.http.Response;
 import io.dure.operations.ClusterClient.Rejected;
 import io.dure.operations.ClusterReader;
 import io.dure.operations.NodeView;
-import io.dure.http.Query;
-import io.dure.http.Response;
 import io.dure.rpc.RegistryResponse.Entry;
 import io.dure.rpc.RegistrySchema.Reference;
 import java.util.List;

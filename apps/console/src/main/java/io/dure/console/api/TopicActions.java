@@ -4,37 +4,33 @@ import static io.dure.operations.ClusterClient.CHANGE_TIMEOUT_MS;
 import static io.dure.operations.ClusterClient.RESPONSE_TIMEOUT_MS;
 import static io.dure.operations.ClusterClient.check;
 
-import io.dure.admin.Position;
 import io.dure.admin.Position.Resolved;
 import io.dure.admin.RecordLoss;
-import io.dure.admin.RetentionChange;
-import io.dure.admin.RetentionChange.Policy;
 import io.dure.base.NodeId;
 import io.dure.config.Scope;
+import io.dure.doctor.ConsequenceCode;
+import io.dure.doctor.FindingTexts;
+import io.dure.http.Query;
+import io.dure.http.Response;
+import io.dure.metadata.TopicImage;
 import io.dure.operations.ClusterClient;
 import io.dure.operations.ClusterClient.Rejected;
 import io.dure.operations.ClusterReader;
 import io.dure.operations.NodeView;
 import io.dure.operations.PeerConsoles;
 import io.dure.operations.TopicStatistics;
-import io.dure.http.Query;
-import io.dure.http.Response;
-import io.dure.metadata.TopicImage;
-import io.dure.model.TierUsage;
-import io.dure.rpc.BackupAdminRequest.DescribeTiers;
+import io.dure.rpc.Consequence;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
+import io.dure.rpc.ProposedChange;
 import io.dure.text.JsonWriter;
 import io.dure.text.Units;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
@@ -151,51 +147,29 @@ record TopicActions(NodeView nodeView, ClusterReader reader, TopicStatistics sta
 
   /** Estimates how many records {@link #configure} would remove. */
   Response previewSetting(Query query) {
-    TopicImage topic = TopicApi.topic(nodeView, query);
-    String key = query.required("key");
-    var values = new HashMap<String, String>();
-    var defaults = new HashMap<String, String>();
-    var set = new HashSet<String>();
-    for (ClusterReader.Setting each : reader.settings(Scope.TOPIC, topic.name())) {
-      values.put(each.name(), each.value());
-      defaults.put(each.name(), each.defaultValue());
-      if (!each.source().equals("DEFAULT")) {
-        set.add(each.name());
+    String topic = TopicApi.topic(nodeView, query).name();
+    List<Consequence> preview = reader.preview(List.of(settingChange(query)));
+    for (Consequence each : preview) {
+      if (ConsequenceCode.HIDDEN.matches(each)) {
+        throw new Rejected(403, ConsequenceCode.text(each, FindingTexts.ENGLISH));
       }
     }
-    Policy before = Policy.of(name -> values.getOrDefault(name, ""), set::contains);
-    values.put(
-        key,
-        query.flag("unset") ? defaults.getOrDefault(key, "") : parse(key, query.required("value")));
-    Predicate<String> isSet = it -> it.equals(key) ? !query.flag("unset") : set.contains(it);
-    var change =
-        new RetentionChange(before, Policy.of(name -> values.getOrDefault(name, ""), isSet));
-    List<TopicPartition> partitions =
-        change.isStricter() ? TopicStatistics.partitions(topic) : List.of();
-    Map<TopicPartition, Long> starts = reader.offsets(partitions, Position.START);
-    Map<TopicPartition, Long> ends = reader.offsets(starts.keySet(), Position.END);
-    Map<TopicPartition, Long> kept =
-        reader.offsets(ends.keySet(), change.cutoffMs(nodeView.wallMs()));
-    Map<TopicPartition, Long> sizes = statistics.sizes(List.copyOf(ends.keySet()));
-    Map<Integer, TierUsage> tiers =
-        Optional.of(new DescribeTiers(List.of(topic.name())))
-            .filter(_ -> topic.isTiered())
-            .flatMap(it -> nodeView.request(nodeView.self(), it))
-            .map(it -> it.of(topic.name()))
-            .orElse(Map.of());
-    RecordLoss loss = RecordLoss.NONE;
-    for (TopicPartition each : partitions) {
-      Optional<Long> end = Optional.ofNullable(ends.get(each));
-      loss =
-          loss.plus(
-              change.loss(
-                  end.map(last -> last - starts.getOrDefault(each, 0L)),
-                  Optional.ofNullable(kept.get(each))
-                      .flatMap(first -> end.map(last -> first < 0 ? 0 : Math.max(0, last - first))),
-                  Optional.ofNullable(sizes.get(each)),
-                  Optional.ofNullable(tiers.get(each.partition()))));
-    }
-    return Response.of(loss);
+    return Response.of(RecordLoss.byTopic(preview).getOrDefault(topic, RecordLoss.NONE));
+  }
+
+  static ProposedChange settingChange(Query query) {
+    String key = query.required("key");
+    Optional<String> value =
+        query.flag("unset") ? Optional.empty() : Optional.of(parse(key, query.required("value")));
+    return new ProposedChange.ConfigureTopic(query.required("topic"), Map.of(key, value));
+  }
+
+  ProposedChange truncationChange(Query query) {
+    TopicImage topic = TopicApi.topic(nodeView, query);
+    return new ProposedChange.TruncateTopic(
+        topic.name(),
+        truncation(topic, query).stream()
+            .collect(Collectors.toMap(it -> it.partition().partition(), Resolved::offset)));
   }
 
   private static String parse(String key, String value) {

@@ -1,16 +1,17 @@
 package io.dure.console.api;
 
 import io.dure.config.Scope;
+import io.dure.config.TopicKeys;
 import io.dure.console.access.UserPermissions;
+import io.dure.http.Query;
+import io.dure.http.Response;
+import io.dure.metadata.PartitionImage;
+import io.dure.metadata.TopicImage;
 import io.dure.operations.ClusterClient;
 import io.dure.operations.ClusterReader;
 import io.dure.operations.NodeView;
 import io.dure.operations.PeerConsoles;
 import io.dure.operations.TopicStatistics;
-import io.dure.http.Query;
-import io.dure.http.Response;
-import io.dure.metadata.PartitionImage;
-import io.dure.metadata.TopicImage;
 import io.dure.rpc.BackupAdminRequest.DescribeTiers;
 import io.dure.rpc.ConsoleRequest.Replicas;
 import io.dure.security.AclOperation;
@@ -61,6 +62,7 @@ record TopicApi(
             .put("configure", mayWrite && shows(AclOperation.ALTER_CONFIGS, name))
             .put("alter", mayChange && shows(AclOperation.ALTER, name))
             .put("reassign", mayWrite && permissions.showsOnCluster(AclOperation.ALTER))
+            .put("producers", permissions.seesClientsOf(nodeView, name))
             .put("partitions", topic.partitions().size())
             .end()
             .toString());
@@ -80,6 +82,7 @@ record TopicApi(
           .ifPresent(it -> json.members(it.withoutCause()));
     }
     if (shows(AclOperation.DESCRIBE_CONFIGS, topic.name())) {
+      json.put("description", TopicKeys.DESCRIPTION.in(topic.configs()));
       reader.settings(Scope.TOPIC, topic.name()).stream()
           .filter(it -> RETENTION.contains(it.name()))
           .forEach(it -> json.put(it.name(), Units.format(it.name(), it.value())));

@@ -1,14 +1,14 @@
 package io.dure.console.api;
 
 import io.dure.base.TopicId;
-import io.dure.operations.LagMonitor.TopicLag;
-import io.dure.operations.NodeView;
 import io.dure.console.node.PartitionSummary;
-import io.dure.operations.TopicStatistics;
-import io.dure.operations.TopicStatistics.Totals;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.metadata.TopicImage;
+import io.dure.operations.LagMonitor.TopicLag;
+import io.dure.operations.NodeView;
+import io.dure.operations.TopicStatistics;
+import io.dure.operations.TopicStatistics.Totals;
 import io.dure.text.JsonWriter;
 import java.util.Comparator;
 import java.util.List;

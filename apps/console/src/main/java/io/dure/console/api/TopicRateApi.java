@@ -1,10 +1,10 @@
 package io.dure.console.api;
 
+import io.dure.http.Query;
+import io.dure.http.Response;
 import io.dure.operations.ClusterReader;
 import io.dure.operations.NodeView;
 import io.dure.operations.TopicStatistics;
-import io.dure.http.Query;
-import io.dure.http.Response;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.text.JsonWriter;
 import java.util.List;

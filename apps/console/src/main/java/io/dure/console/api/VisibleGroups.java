@@ -1,12 +1,12 @@
 package io.dure.console.api;
 
 import io.dure.console.access.UserPermissions;
+import io.dure.http.Query;
 import io.dure.operations.ClusterClient;
 import io.dure.operations.GroupReader.Group;
 import io.dure.operations.GroupReader.Listing;
 import io.dure.operations.LagMonitor;
 import io.dure.operations.LagMonitor.TopicLag;
-import io.dure.http.Query;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.Comparator;

@@ -1,10 +1,10 @@
 package io.dure.console.api;
 
 import io.dure.base.NodeId;
-import io.dure.operations.ClusterClient;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.log.format.BatchBuilder;
+import io.dure.operations.ClusterClient;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;

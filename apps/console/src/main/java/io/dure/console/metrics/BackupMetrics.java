@@ -1,11 +1,11 @@
 package io.dure.console.metrics;
 
-import io.dure.operations.NodeView;
 import io.dure.doctor.BackupCheck;
 import io.dure.metadata.TopicImage;
 import io.dure.model.BackupHealth;
 import io.dure.model.BackupStatus;
 import io.dure.model.TierUsage;
+import io.dure.operations.NodeView;
 import io.dure.rpc.BackupRequest.MeasureTiers;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.dure.console.metrics;
 
-import io.dure.operations.NodeView;
 import io.dure.http.Page;
 import io.dure.http.Query;
 import io.dure.http.Response;
+import io.dure.operations.NodeView;
 import java.util.List;
 
 /**

@@ -1,14 +1,9 @@
 package io.dure.console.metrics;
 
 import io.dure.base.NodeId;
-import io.dure.operations.ClusterClient;
 import io.dure.console.node.Events;
-import io.dure.operations.GroupLag;
-import io.dure.operations.GroupReader;
 import io.dure.console.node.LocalNode;
-import io.dure.operations.MirrorLookup;
 import io.dure.console.node.NodeMetrics;
-import io.dure.operations.NodeView;
 import io.dure.http.Page;
 import io.dure.http.Query;
 import io.dure.http.Response;
@@ -17,6 +12,11 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.model.Degraded;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.GroupLag;
+import io.dure.operations.GroupReader;
+import io.dure.operations.MirrorLookup;
+import io.dure.operations.NodeView;
 import io.dure.rpc.AdminRequest.DescribeBalance;
 import io.dure.rpc.BackupAdminRequest.DescribeBackup;
 import io.dure.rpc.BalanceReport;
@@ -68,7 +68,7 @@ public final class MetricsPage implements Page {
   }
 
   public byte[] text() throws IOException {
-    var page = new Series();
+    var page = new Series(nodeView.image().teams());
     requests(page, nodeView.metrics());
     page.throttled(
         "dure_throttled_seconds",

@@ -2,6 +2,7 @@ package io.dure.console.metrics;
 
 import io.dure.base.Latencies;
 import io.dure.console.node.LocalNode;
+import io.dure.metadata.team.TeamsImage;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
@@ -14,6 +15,7 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Collects the metrics of one request in the model of the Prometheus library, which writes the text
@@ -25,8 +27,23 @@ final class Series {
   private final MetricSnapshots.Builder all = MetricSnapshots.builder();
   private final List<Labelled> labelled = new ArrayList<>();
 
+  private final TeamsImage teams;
+
+  Series(TeamsImage teams) {
+    this.teams = teams;
+  }
+
+  /** Adds the label {@code team} to the series of a team's group, so that alerts can be routed. */
+  private Labels labelsOf(List<String> names, List<String> values) {
+    Labels labels = Labels.of(names, values);
+    return Optional.ofNullable(labels.get("group"))
+        .flatMap(teams::ofTopic)
+        .map(it -> labels.add("team", it.name()))
+        .orElse(labels);
+  }
+
   /** A gauge with labels, whose values are added one by one. */
-  static final class Labelled {
+  final class Labelled {
     private final GaugeSnapshot.Builder gauge;
     private final List<String> labels;
 
@@ -42,7 +59,7 @@ final class Series {
     void set(List<String> labelValues, double value) {
       gauge.dataPoint(
           GaugeDataPointSnapshot.builder()
-              .labels(Labels.of(labels, labelValues))
+              .labels(labelsOf(labels, labelValues))
               .value(value)
               .build());
     }
@@ -138,7 +155,7 @@ final class Series {
     byLabel.forEach((labelValue, value) ->
         counter.dataPoint(
             CounterDataPointSnapshot.builder()
-                .labels(Labels.of(label, labelValue))
+                .labels(labelsOf(List.of(label), List.of(labelValue)))
                 .value(value.doubleValue())
                 .build()));
     all.metricSnapshot(counter.build());

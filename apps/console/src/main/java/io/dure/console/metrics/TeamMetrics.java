@@ -1,9 +1,9 @@
 package io.dure.console.metrics;
 
 import io.dure.console.node.LocalNode;
-import io.dure.operations.NodeView;
 import io.dure.metadata.team.Team;
 import io.dure.model.Traffic;
+import io.dure.operations.NodeView;
 import io.dure.rpc.TeamReport;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package io.dure.console.node;
 
-import io.dure.operations.NodeView;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.memory.MemoryUse;
 import io.dure.model.ClientTotals;
 import io.dure.model.Degraded;
 import io.dure.model.Traffic;
+import io.dure.operations.NodeView;
 import io.dure.rpc.Denial;
 import io.dure.rpc.RegistryStatus;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.dure.console.records;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dure.operations.NodeView;
 import io.dure.metadata.TopicImage;
+import io.dure.operations.NodeView;
 import io.dure.rpc.ConsoleRequest.From;
 import io.dure.rpc.ConsoleRequest.Records;
 import io.dure.rpc.ConsoleRequest.Records.Part;

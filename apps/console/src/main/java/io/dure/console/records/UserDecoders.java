@@ -1,14 +1,14 @@
 package io.dure.console.records;
 
-import io.dure.console.node.UserClients;
 import io.dure.admin.BuiltInSchemas;
 import io.dure.base.TopicId;
-import io.dure.operations.ClusterClient;
+import io.dure.console.node.UserClients;
 import io.dure.http.login.ConsoleUser;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.RegistryTopic;
 import io.dure.metadata.SchemaOrigin;
 import io.dure.metadata.TopicImage;
+import io.dure.operations.ClusterClient;
 import io.dure.rpc.ConsoleRequest.User;
 import io.dure.schema.BuiltInRegistry;
 import io.dure.schema.RegistryDecoder;
@@ -44,8 +44,7 @@ public final class UserDecoders {
   /**
    * @param configured {@link SchemaDecoder#NONE} if no other registry is configured
    */
-  public UserDecoders(
-      SchemaDecoder configured, UserClients clients, Supplier<ClusterImage> image) {
+  public UserDecoders(SchemaDecoder configured, UserClients clients, Supplier<ClusterImage> image) {
     this.image = image;
     this.configured = configured;
     this.clients = clients;

@@ -3,19 +3,18 @@ package io.dure.console.security;
 import static io.dure.operations.ClusterClient.RESPONSE_TIMEOUT_MS;
 import static io.dure.operations.ClusterClient.check;
 
-import io.dure.admin.AclChange;
 import io.dure.admin.AclFields;
 import io.dure.console.access.AclCommands;
-import io.dure.operations.ClusterClient;
-import io.dure.operations.NodeView;
+import io.dure.console.access.UserPermissions;
 import io.dure.http.Query;
 import io.dure.http.Response;
-import io.dure.http.login.ConsoleUser;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.NodeView;
 import io.dure.security.Acl;
 import io.dure.security.AclFilter;
+import io.dure.security.AclOperation;
 import io.dure.security.AclSet;
 import io.dure.security.Authorizer;
-import io.dure.text.JsonWriter.Inline;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.message.CreateAclsRequestData;
@@ -26,9 +25,7 @@ import org.apache.kafka.common.message.DeleteAclsRequestData.DeleteAclsFilter;
 import org.apache.kafka.common.message.DeleteAclsResponseData;
 
 /** Lists, adds and removes ACLs. The preview and the change respond with the same fields. */
-public record AclApi(NodeView nodeView, ConsoleUser user) {
-  private static final int MAX_WARNINGS = 20;
-
+public record AclApi(NodeView nodeView, UserPermissions permissions) {
   /** Returns the authorizer. As in Kafka, all requests for ACLs are rejected without one. */
   static Authorizer requireAuthorizer(NodeView nodeView) {
     return nodeView
@@ -64,57 +61,48 @@ public record AclApi(NodeView nodeView, ConsoleUser user) {
   }
 
   public Response previewAdd(Query query) {
-    return response(addition(query));
+    return response(additions(query));
   }
 
   public Response add(Query query, ClusterClient client) {
-    AclChange change = addition(query);
-    create(client, change.acls());
-    return response(change);
+    List<Acl> acls = additions(query);
+    create(client, acls);
+    return response(acls);
   }
 
-  private AclChange addition(Query query) {
-    return AclChange.adding(
-        AclParameters.toAdd(query), nodeView.image().acls(), requireAuthorizer(nodeView));
+  public List<Acl> additions(Query query) {
+    List<Acl> acls = AclParameters.toAdd(query);
+    requireAuthorizer(nodeView);
+    return acls;
   }
 
   public Response previewRemove(Query query) {
-    return response(removal(query));
+    return response(removals(query));
   }
 
   public Response remove(Query query, ClusterClient client) {
-    AclChange change = removal(query);
-    if (change.acls().isEmpty()) {
+    List<Acl> acls = removals(query);
+    if (acls.isEmpty()) {
       return Response.rejected(404, "no such ACL; it may have been removed already");
     }
-    delete(client, change.acls());
-    return response(change);
+    delete(client, acls);
+    return response(acls);
   }
 
   /** Selects one ACL or, with {@code all=true}, all ACLs of a principal. */
-  private AclChange removal(Query query) {
-    Authorizer authorizer = requireAuthorizer(nodeView);
+  public List<Acl> removals(Query query) {
+    requireAuthorizer(nodeView);
+    permissions.requireOnCluster(AclOperation.DESCRIBE);
     AclSet acls = nodeView.image().acls();
-    List<Acl> selected =
-        query.flag("all")
-            ? of(query.required("principal"), acls)
-            : acls.matching(AclFilter.of(AclParameters.exact(query)));
-    return AclChange.removing(selected, acls, authorizer);
+    return query.flag("all")
+        ? of(query.required("principal"), acls)
+        : acls.matching(AclFilter.of(AclParameters.exact(query)));
   }
 
-  private Response response(AclChange change) {
-    record Warning(AclChange.Kind warning, @Inline AclFields acl) {}
-    record Result(int total, List<AclFields> acls, boolean locksOut, List<Warning> warnings) {}
-    var result =
-        new Result(
-            change.acls().size(),
-            change.acls().stream().limit(Listing.PAGE).map(AclFields::of).toList(),
-            change.locksOut(user.principal(), user.host()),
-            change.warnings().stream()
-                .limit(MAX_WARNINGS)
-                .map(it -> new Warning(it.kind(), AclFields.of(it.acl())))
-                .toList());
-    return Response.of(result);
+  private static Response response(List<Acl> acls) {
+    record Result(int total, List<AclFields> acls) {}
+    return Response.of(
+        new Result(acls.size(), acls.stream().limit(Listing.PAGE).map(AclFields::of).toList()));
   }
 
   void create(ClusterClient client, List<Acl> acls) {

@@ -3,13 +3,13 @@ package io.dure.console.security;
 import static io.dure.operations.ClusterClient.RESPONSE_TIMEOUT_MS;
 import static io.dure.operations.ClusterClient.check;
 
-import io.dure.operations.ClusterClient;
-import io.dure.operations.NodeView;
 import io.dure.http.Query;
 import io.dure.http.Query.InvalidQueryException;
 import io.dure.http.Response;
 import io.dure.metadata.QuotaEntity;
 import io.dure.metadata.QuotasImage.Quotas;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.NodeView;
 import java.math.BigDecimal;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;

@@ -1,9 +1,9 @@
 package io.dure.console.security;
 
 import io.dure.console.access.UserPermissions;
-import io.dure.operations.NodeView;
 import io.dure.http.Query;
 import io.dure.http.Response;
+import io.dure.operations.NodeView;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.text.JsonWriter;

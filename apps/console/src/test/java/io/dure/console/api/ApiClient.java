@@ -1,13 +1,9 @@
 package io.dure.console.api;
 
-import io.dure.console.node.UserClients;
 import io.dure.console.FakeNode;
 import io.dure.console.access.UserPermissions;
-import io.dure.operations.ClusterClient;
-import io.dure.operations.Doctor;
 import io.dure.console.node.Events;
-import io.dure.operations.GroupLag;
-import io.dure.operations.NodeView;
+import io.dure.console.node.UserClients;
 import io.dure.console.records.RecordEditor;
 import io.dure.console.records.UserDecoders;
 import io.dure.http.Query;
@@ -15,6 +11,10 @@ import io.dure.http.Response;
 import io.dure.http.login.Accounts;
 import io.dure.http.login.ConsoleUser;
 import io.dure.metadata.ClusterImage;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.Doctor;
+import io.dure.operations.GroupLag;
+import io.dure.operations.NodeView;
 import io.dure.schema.SchemaDecoder;
 import java.io.IOException;
 import java.io.UncheckedIOException;

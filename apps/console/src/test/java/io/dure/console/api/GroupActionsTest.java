@@ -3,9 +3,9 @@ package io.dure.console.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.console.FakeNode;
+import io.dure.http.login.FakeAccounts;
 import io.dure.operations.GroupReader.Committed;
 import io.dure.operations.GroupReader.Member;
-import io.dure.http.login.FakeAccounts;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.List;

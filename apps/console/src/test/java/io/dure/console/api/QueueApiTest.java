@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.console.FakeNode;
 import io.dure.console.metrics.MetricsPage;
 import io.dure.console.node.Events;
-import io.dure.operations.GroupLag;
-import io.dure.operations.GroupReader.Group;
 import io.dure.console.records.LocalRecordReader.Entry;
 import io.dure.console.records.LocalRecordReader.Header;
 import io.dure.console.records.LocalRecordReader.Visible;
 import io.dure.http.Query;
 import io.dure.http.login.FakeAccounts;
+import io.dure.operations.GroupLag;
+import io.dure.operations.GroupReader.Group;
 import io.dure.rpc.QueueReport;
 import io.dure.rpc.ShareStatus;
 import io.dure.rpc.ShareSummary;
@@ -125,7 +125,11 @@ class QueueApiTest {
 
     accounts.allow("ann", AclOperation.DESCRIBE, ResourceType.GROUP, "workers");
     assertThat(ann.get().get("group", GROUP))
-        .contains("\"lag\":0", "\"partitions\":[],\"problems", "\"readDeadLetters\":false")
+        .contains(
+            "\"lag\":0",
+            "\"partitions\":[],\"throttled",
+            "\"hidden\":1",
+            "\"readDeadLetters\":false")
         .doesNotContain("settings");
 
     accounts.allow("ann", AclOperation.READ, ResourceType.TOPIC, "orders");

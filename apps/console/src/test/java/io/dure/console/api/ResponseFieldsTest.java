@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
 import io.dure.console.FakeNode;
-import io.dure.operations.GroupReader;
 import io.dure.console.node.LocalNode;
 import io.dure.console.records.LocalRecordReader;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.QuotaEntity;
+import io.dure.operations.GroupReader;
 import io.dure.rpc.Denial;
 import io.dure.rpc.QueueReport;
 import io.dure.rpc.ShareStatus;

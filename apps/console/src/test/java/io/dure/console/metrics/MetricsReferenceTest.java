@@ -6,8 +6,6 @@ import io.dure.base.GeneratedPage;
 import io.dure.base.Repository;
 import io.dure.console.FakeNode;
 import io.dure.console.node.Events;
-import io.dure.operations.GroupLag;
-import io.dure.operations.GroupReader;
 import io.dure.console.node.LocalNode;
 import io.dure.doctor.SampleBackup;
 import io.dure.http.Query;
@@ -18,6 +16,8 @@ import io.dure.model.BackupStatus;
 import io.dure.model.BalanceOutlook;
 import io.dure.model.MirrorPhase;
 import io.dure.model.Traffic;
+import io.dure.operations.GroupLag;
+import io.dure.operations.GroupReader;
 import io.dure.rpc.RegistryStatus;
 import io.dure.rpc.TeamReport;
 import java.io.IOException;
@@ -43,7 +43,7 @@ class MetricsReferenceTest {
       `./dev docs` generates this page from `/metrics`. [Monitoring](../operate/monitoring.md) says which metrics to watch.
 
       The number of time series does not depend on the number of partitions. A broker reports up to 200 topics, groups, share groups, users,
-      kinds of software and throttled clients, whose names are visible to every user that may read `/metrics`. Histograms have 15 buckets. Unknown values are
+      kinds of software and throttled clients, whose names are visible to every user that may read `/metrics`. Histograms have 15 buckets. The series of a team's group also have the label `team`. Unknown values are
       omitted. If an event loop is blocked, the response takes 2 s and omits its values.
       """;
 
@@ -225,6 +225,7 @@ class MetricsReferenceTest {
                 1,
                 Optional.of(TeamUsage.NONE),
                 true,
+                List.of(),
                 List.of(),
                 List.of(),
                 List.of()));

@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.TopicId;
 import io.dure.console.FakeNode;
-import io.dure.operations.GroupLag;
 import io.dure.console.node.LocalNode.LocalReplica;
+import io.dure.metadata.team.TeamsImage;
 import io.dure.model.Traffic;
+import io.dure.operations.GroupLag;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class TopicMetricsTest {
   private final FakeNode node = new FakeNode();
-  private final Series page = new Series();
+  private final Series page = new Series(TeamsImage.EMPTY);
   private final List<LocalReplica> replicas = new ArrayList<>();
   private final Map<TopicId, Traffic> traffic = new HashMap<>();
 

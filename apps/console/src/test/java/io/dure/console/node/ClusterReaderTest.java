@@ -1,12 +1,12 @@
 package io.dure.console.node;
 
-import io.dure.operations.ClusterClient;
-import io.dure.operations.TopicStatistics;
-import io.dure.operations.ClusterReader;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
 import io.dure.console.FakeNode;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.ClusterReader;
+import io.dure.operations.TopicStatistics;
 import io.dure.rpc.AdminRequest;
 import java.util.Optional;
 import org.apache.kafka.common.message.ListOffsetsRequestData;

@@ -1,8 +1,5 @@
 package io.dure.console.node;
 
-import io.dure.operations.ClusterClient;
-import io.dure.operations.LagProblems;
-import io.dure.operations.Doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Endpoint;
@@ -24,6 +21,9 @@ import io.dure.model.BalanceOutlook;
 import io.dure.model.LagProblem;
 import io.dure.model.MirrorPhase;
 import io.dure.model.QueueProblem;
+import io.dure.operations.ClusterClient;
+import io.dure.operations.Doctor;
+import io.dure.operations.LagProblems;
 import io.dure.rpc.BackupAdminRequest.DescribeTiers;
 import io.dure.rpc.ClientAdminRequest.ListClients;
 import io.dure.rpc.CompactionBacklog;

@@ -6,9 +6,9 @@ import io.dure.broker.UserRequests;
 import io.dure.broker.request.ForwardedRequestCodec;
 import io.dure.broker.request.RequestContext.Origin;
 import io.dure.console.access.UserPermissions;
+import io.dure.http.login.ConsoleUser;
 import io.dure.operations.ClusterClient;
 import io.dure.operations.ClusterClient.Rejected;
-import io.dure.http.login.ConsoleUser;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.PeerRequest.UserKafka;
 import io.dure.wire.WireError;
@@ -82,7 +82,8 @@ public record InProcessClient(
     return switch (rejection) {
       case UserKafka.Denied it ->
           UserPermissions.denied(sender, it.operation(), it.type(), it.name());
-      case UserKafka.Throttled it -> Rejected.throttled(sender.kafkaPrincipal(), it.quota(), it.waitMs());
+      case UserKafka.Throttled it ->
+          Rejected.throttled(sender.kafkaPrincipal(), it.quota(), it.waitMs());
       case UserKafka.NotReady _ -> UserPermissions.notLoaded();
       case UserKafka.Failed it -> Rejected.of(WireError.of(it.errorCode()), it.message());
     };

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.broker.ConsoleFixture;
 import io.dure.broker.request.ResourcePermission;
 import io.dure.console.access.AclCommands;
-import io.dure.operations.NodeView;
 import io.dure.metadata.MetadataRecord;
+import io.dure.operations.NodeView;
 import io.dure.security.AclFilter;
 import io.dure.security.AclOperation;
 import io.dure.security.Authorizer;
@@ -29,6 +29,10 @@ class SecurityApiTest {
   /** Sends a request such as {@code GET users?filter=a}, and returns the status and the body. */
   private String send(String user, String request) {
     return console.send(user, request.replaceFirst(" ", " security/"));
+  }
+
+  private String preview(String user, String action, String parameters) {
+    return console.send(user, "GET preview?action=security/" + action + "&" + parameters);
   }
 
   private void succeed(String request) {
@@ -166,24 +170,25 @@ class SecurityApiTest {
   void previewWarnsAboutAclsThatMakeTheChangeIneffective() {
     createApp();
     succeed("POST acls/add?principal=User:*&read=ord*");
-    assertThat(send("root", "GET acls/remove?" + READ_ORDERS))
-        .contains("\"warning\":\"STILL_ALLOWED\",\"principal\":\"User:*\"");
+    assertThat(preview("root", "acls/remove", READ_ORDERS))
+        .contains("still allowed by another ACL: all users may read topic ord*");
 
     succeed("POST acls/add?principal=User:app&write=ord*&permission=DENY");
-    assertThat(send("root", "GET acls/add?principal=User:app&write=orders"))
+    assertThat(preview("root", "acls/add", "principal=User:app&write=orders"))
         .contains("STILL_DENIED");
-    assertThat(send("root", "GET acls/add?principal=User:app&write=other"))
-        .contains("\"warnings\":[]");
+    assertThat(preview("root", "acls/add", "principal=User:app&write=other"))
+        .contains("\"consequences\":[]");
   }
 
   @Test
   void previewWarnsIfResourceIsClosedOrOpenedToEveryone() {
     succeed("POST acls/remove?principal=User:root&operation=ALL&type=TOPIC&name=*");
 
-    console.node.security =
+    console.previewed().security =
         new NodeView.Security(true, Optional.of(new Authorizer(Set.of("User:root"), true)), true);
-    assertThat(send("root", "POST acls/add?" + READ_ORDERS)).contains("CLOSES");
-    assertThat(send("root", "GET acls/remove?" + READ_ORDERS)).contains("OPENS");
+    assertThat(preview("root", "acls/add", READ_ORDERS)).contains("CLOSES");
+    succeed("POST acls/add?" + READ_ORDERS);
+    assertThat(preview("root", "acls/remove", READ_ORDERS)).contains("OPENS");
   }
 
   @Test
@@ -191,9 +196,9 @@ class SecurityApiTest {
 
     succeed("POST acls/add?principal=User:ann&admin=true");
 
-    String request = "GET acls/remove?principal=User:ann&all=true";
-    assertThat(send("ann", request)).contains("\"locksOut\":true");
-    assertThat(send("root", request)).contains("\"locksOut\":false");
+    String ofAnn = "principal=User:ann&all=true";
+    assertThat(preview("ann", "acls/remove", ofAnn)).contains("LOCKS_OUT");
+    assertThat(preview("root", "acls/remove", ofAnn)).startsWith("200").doesNotContain("LOCKS_OUT");
   }
 
   @Test

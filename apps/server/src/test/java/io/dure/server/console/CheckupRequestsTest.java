@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.broker.request.Denial;
 import io.dure.console.FakeNode;
+import io.dure.metadata.Access;
 import io.dure.operations.Doctor;
 import io.dure.operations.LagProblems;
-import io.dure.metadata.Access;
 import io.dure.rpc.AdminRequest.RunCheckup;
 import io.dure.wire.WireError;
 import java.util.ArrayDeque;

@@ -36,6 +36,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The admin requests for the table of clients.
@@ -53,7 +54,7 @@ public record ClientRequests(
         .read(
             ListClients.class,
             Permission.cluster(DESCRIBE)
-                .when("for clients outside the user's team")
+                .when("for clients outside the user's team, unless they read a topic that it owns")
                 .and(topic(DESCRIBE))
                 .and(group(DESCRIBE)),
             (query, context, done, rejected) ->
@@ -61,17 +62,13 @@ public record ClientRequests(
                     .readersOf()
                     .flatMap(it -> Denial.of(context.access(), DESCRIBE, ResourceType.TOPIC, it))
                     .ifPresentOrElse(
-                        rejected,
-                        () ->
-                            list(
-                                query,
-                                visibleUsers(context),
-                                context.access(),
-                                context.loop(),
-                                done)))
+                        rejected, () -> list(query, context, table.ownerOf(context), done)))
         .read(
             ListTopicProducers.class,
-            Permission.cluster(DESCRIBE).and(topic(DESCRIBE)),
+            Permission.cluster(DESCRIBE)
+                .and(topic(DESCRIBE))
+                .orOwner(
+                    ListTopicProducers.class, (owner, it) -> owner.obstacleToObserve(it.topic())),
             this::forward)
         .change(
             DisconnectClients.class,
@@ -132,6 +129,39 @@ public record ClientRequests(
         : Optional.of(cluster.image().teams().teammatesOf(context.principal()));
   }
 
+  /** An owner sees every reader of its topics, but nothing else about those of other teams. */
+  private void list(
+      ListClients query,
+      RequestContext context,
+      Optional<TeamOwner> owner,
+      Consumer<ListClients.Response> done) {
+    Optional<Set<String>> users = visibleUsers(context);
+    boolean isOwnTopic =
+        query
+            .readersOf()
+            .flatMap(topic -> owner.filter(it -> it.obstacleToObserve(topic).isEmpty()))
+            .isPresent();
+    if (users.isEmpty() || !isOwnTopic) {
+      list(query, users, context.access(), context.loop(), done);
+      return;
+    }
+    list(
+        query,
+        Optional.empty(),
+        context.access(),
+        context.loop(),
+        all ->
+            done.accept(
+                new ListClients.Response(
+                    all.clients().stream()
+                        .map(it -> users.get().contains(it.key().principal()) ? it : it.onlyUses())
+                        .toList(),
+                    all.truncated(),
+                    all.missingBrokers(),
+                    false,
+                    all.completeSinceMs())));
+  }
+
   private void list(
       ListClients query,
       Optional<Set<String>> users,
@@ -151,7 +181,7 @@ public record ClientRequests(
                   all.stream()
                       .sorted(query.order().comparator())
                       .limit(ListClients.MAX_CLIENTS)
-                      .map(it -> describable(it, access))
+                      .map(it -> describable(it, access, query.readersOf().isPresent()))
                       .toList(),
                   all.size() > ListClients.MAX_CLIENTS
                       || parts.stream().anyMatch(it -> it.truncated()),
@@ -171,7 +201,11 @@ public record ClientRequests(
         .anyMatch(it -> it.kind() == Use.Kind.READ && it.name().equals(topic));
   }
 
-  private static ClientStatus describable(ClientStatus client, Access access) {
+  /**
+   * @param marksGroups whether a hidden group stays as such, so that a reader does not seem to have
+   *     none
+   */
+  private static ClientStatus describable(ClientStatus client, Access access, boolean marksGroups) {
     return client.with(
         client.failures().stream()
             .map(it ->
@@ -180,12 +214,17 @@ public record ClientRequests(
                     : it.withoutTopic())
             .toList(),
         client.uses().stream()
-            .filter(it ->
-                access.allowsQuietly(
-                    DESCRIBE,
-                    it.kind() == Use.Kind.GROUP ? ResourceType.GROUP : ResourceType.TOPIC,
-                    it.name()))
+            .flatMap(it ->
+                isVisible(it, access)
+                    ? Stream.of(it)
+                    : Stream.of(it.hidden())
+                        .filter(_ -> marksGroups && it.kind() == Use.Kind.GROUP))
             .toList());
+  }
+
+  private static boolean isVisible(Use use, Access access) {
+    ResourceType type = use.kind() == Use.Kind.GROUP ? ResourceType.GROUP : ResourceType.TOPIC;
+    return access.allowsQuietly(DESCRIBE, type, use.name());
   }
 
   private void disconnect(

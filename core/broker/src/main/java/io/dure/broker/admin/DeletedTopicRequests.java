@@ -101,10 +101,17 @@ public final class DeletedTopicRequests {
         image.deletedTopics().reversed().stream()
             .filter(topic -> request.name().map(topic.name()::equals).orElse(true))
             .filter(it -> access.allowsQuietly(DESCRIBE, ResourceType.TOPIC, it.name()))
+            .filter(it -> !isWithheld(it, access))
             .limit(ListDeletedTopics.MAX_TOPICS)
             .map(topic -> describe(topic, image))
             .toList(),
         Optional.empty());
+  }
+
+  /** The ACLs of a later team cover the name of a former team's topic, but not its records. */
+  private boolean isWithheld(TopicImage deleted, Access access) {
+    return cluster.image().teams().isOfFormerTeam(deleted.name(), deleted.deletedMs().orElseThrow())
+        && !access.allowsQuietlyOnCluster(AclOperation.ALTER);
   }
 
   private ListDeletedTopics.Topic describe(TopicImage topic, ClusterImage image) {
@@ -125,7 +132,11 @@ public final class DeletedTopicRequests {
       RequestContext context,
       Consumer<RestoreTopic.Response> done,
       Consumer<Denial> rejected) {
-    Optional<TopicImage> topic = cluster.image().deletedTopic(request.topic());
+    Optional<TopicImage> topic =
+        cluster
+            .image()
+            .deletedTopic(request.topic())
+            .filter(it -> !isWithheld(it, context.access()));
     if (topic.isEmpty()) {
       rejected.accept(
           new Denial(

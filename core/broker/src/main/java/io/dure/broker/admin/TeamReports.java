@@ -69,7 +69,13 @@ public record TeamReports(
                   .limit(TeamReport.MAX_VIOLATIONS)
                   .toList(),
               sizes.map(it -> topics(team, topics, it)).orElse(List.of()),
-              quotas.getOrDefault(team.name(), List.of())));
+              quotas.getOrDefault(team.name(), List.of()),
+              members.getOrDefault(team.name(), List.of()).stream()
+                  .filter(it ->
+                      !it.role().acls(team, it.principal()).stream()
+                          .allMatch(image.acls()::contains))
+                  .map(TeamMember::principal)
+                  .toList()));
     }
     return reports;
   }
@@ -87,7 +93,11 @@ public record TeamReports(
   private List<TeamReport.Topic> topics(
       Team team, List<TopicImage> live, Map<TopicId, TeamUsage> sizes) {
     return Stream.concat(
-            live.stream(), image.deletedTopics().stream().filter(it -> team.ownsTopic(it.name())))
+            live.stream(),
+            image.deletedTopics().stream()
+                .filter(it -> team.ownsTopic(it.name()))
+                .filter(
+                    it -> !image.teams().isOfFormerTeam(it.name(), it.deletedMs().orElseThrow())))
         .filter(this::isVisible)
         .map(topic -> {
           int partitions = topic.partitions().size();

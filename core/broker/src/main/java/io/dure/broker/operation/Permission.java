@@ -105,7 +105,7 @@ public record Permission(
   /** Also lets the owner of a team send some requests. This must be the last addition. */
   public <Q> Permission orOwner(Class<Q> type, OwnerRule<Q> rule) {
     return new Permission(
-        text + ", or an [owner](../secure/teams.md#owners) for the users of its team",
+        text + ", or an [owner](../secure/teams.md#owners) within its team",
         grants,
         onCluster,
         requiresLogin,

@@ -6,7 +6,6 @@ import io.dure.broker.request.CompletionCounter;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
-import io.dure.config.TopicKeys;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicOwner.Action;
@@ -16,7 +15,6 @@ import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
@@ -101,12 +99,10 @@ public final class DeleteRecordsHandler
     if (owned.isPresent()) {
       return Optional.of(owned.get().error());
     }
-    List<String> policy =
-        TopicSettings.effective(topic.get(), image, cluster.self(), staticDefaults)
-            .get(TopicKeys.CLEANUP_POLICY);
-    return policy.contains("compact") && !policy.contains("delete")
-        ? Optional.of(WireError.POLICY_VIOLATION)
-        : Optional.empty();
+    return TopicSettings.effective(topic.get(), image, cluster.self(), staticDefaults)
+            .allowsTruncation()
+        ? Optional.empty()
+        : Optional.of(WireError.POLICY_VIOLATION);
   }
 
   private static void fill(DeleteRecordsPartitionResult into, DeleteOutcome outcome) {

@@ -45,7 +45,7 @@ class EverySettingPermissionTest {
   /** Specific to Dure, and makes the broker read, write, move, grant or erase nothing. */
   private static final String PASSIVE =
       """
-      balance.moves.per.broker replica.copy.bytes.per.second deletion.protection durability
+      balance.moves.per.broker replica.copy.bytes.per.second deletion.protection description durability
       share.deliver.later.enable share.retry.delay.ms share.retry.delay.max.ms share.ordering
       errors.deadletterqueue.author max.decompressed.message.bytes share.retention.bytes
       backup.enable registry.id

@@ -234,6 +234,8 @@ public final class BackupChanges {
               && image.teams().conflict(r.team()).isEmpty();
       case MetadataRecord.TeamMemberChanged r ->
           image.teams().member(r.member().principal()).isEmpty();
+      case MetadataRecord.TeamPrefixReleased r ->
+          image.teams().released().stream().noneMatch(it -> it.prefix().equals(r.prefix()));
       case MetadataRecord.AclCreated r -> !image.acls().contains(r.acl());
       case MetadataRecord.QuotaChanged r -> !image.quotas().of(r.entity()).containsKey(r.key());
       case MetadataRecord.ScramCredentialChanged r -> image.credentials().of(r.user()).isEmpty();

@@ -168,7 +168,8 @@ public final class MirrorChanges {
     }
     List<MetadataRecord> records = new ArrayList<>();
     for (MirroredTopic topic : readOnly) {
-      Optional<CommandResult.Result> protection = TopicDeletions.protection(context, topic.id());
+      Optional<CommandResult.Result> protection =
+          TopicDeletions.protection(context.image(), topic.id());
       if (protection.isPresent()) {
         return new CommandResult.Rejected(protection.get());
       }

@@ -115,7 +115,8 @@ final class MirrorRecoveries {
     List<MetadataRecord> records = new ArrayList<>();
     records.add(new MetadataRecord.MirrorChanged(mirror.nextStep(mirror.activeSwitch(), false)));
     for (MirroredTopic topic : topics) {
-      Optional<CommandResult.Result> protection = TopicDeletions.protection(context, topic.id());
+      Optional<CommandResult.Result> protection =
+          TopicDeletions.protection(context.image(), topic.id());
       if (protection.isPresent()) {
         return new CommandResult.Rejected(protection.get());
       }

@@ -4,7 +4,9 @@ import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.TopicNames;
 import io.dure.controller.state.Work;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.MetadataRecord.TeamPrefixReleased;
 import io.dure.metadata.team.Team;
 import io.dure.metadata.team.TeamChange;
 import io.dure.metadata.team.TeamMember;
@@ -13,10 +15,12 @@ import io.dure.security.Acl;
 import io.dure.text.PrintableText;
 import io.dure.wire.Request;
 import io.dure.wire.WireError;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Decides every {@link TeamChange}. A role and its ACLs change in one batch. */
 public final class TeamChanges {
@@ -36,16 +40,46 @@ public final class TeamChanges {
     this.teams = context.image().teams();
   }
 
-  public CommandResult decide(TeamChange change) {
+  public CommandResult decide(TeamChange change, long wallMs) {
     Optional<String> rejection = rejection(change);
     if (rejection.isPresent()) {
       String message = PrintableText.escape("%.1000s".formatted(rejection.get()));
       return new CommandResult.Rejected(
           CommandResult.Result.rejected(WireError.INVALID_REQUEST, message));
     }
-    List<MetadataRecord> records = change.records(context.image());
+    List<MetadataRecord> records = new ArrayList<>(change.records(context.image()));
+    if (FeatureLevel.RELEASE_0_6.isReached(context.image())) {
+      releases(change, wallMs).forEach(records::add);
+    }
     return new SecurityRecords(context)
         .appendOrReject(records, new CommandResult.TeamDecided(!records.isEmpty()));
+  }
+
+  /**
+   * Marks the records under a prefix as those of a former team. The next team moves the mark to its
+   * own creation, because topics may have been deleted in between.
+   */
+  private Stream<TeamPrefixReleased> releases(TeamChange change, long wallMs) {
+    Optional<Team> existing = teams.team(change.team());
+    Stream<String> prefixes = teams.released().stream().map(TeamPrefixReleased::prefix);
+    if (change instanceof TeamChange.Delete && existing.isPresent()) {
+      return release(existing.get().prefix(), prefixes, wallMs);
+    } else if (change instanceof TeamChange.Define it && existing.isEmpty()) {
+      String prefix = it.definition().prefix();
+      boolean hadTeam =
+          teams.hadFormerTeam(prefix)
+              || teams.released().stream()
+                  .anyMatch(old -> old.prefix().startsWith(prefix) && old.untilMs() > 0);
+      return hadTeam ? release(prefix, prefixes, it.adopts() ? 0 : wallMs) : Stream.empty();
+    }
+    return Stream.empty();
+  }
+
+  private static Stream<TeamPrefixReleased> release(
+      String prefix, Stream<String> known, long untilMs) {
+    return Stream.concat(Stream.of(prefix), known.filter(it -> it.startsWith(prefix)))
+        .distinct()
+        .map(it -> new TeamPrefixReleased(it, untilMs));
   }
 
   private Optional<String> rejection(TeamChange change) {
@@ -55,7 +89,8 @@ public final class TeamChanges {
           it.definition()
               .validationError()
               .or(() -> staleness(it, team))
-              .or(() -> teams.conflict(it.definition()));
+              .or(() -> teams.conflict(it.definition()))
+              .or(() -> it.formerTeamRejection(context.image()));
       case TeamChange.Delete _, TeamChange.RemoveMember _ -> Optional.empty();
       case TeamChange.AddMember it ->
           team.isEmpty()

@@ -74,6 +74,8 @@ record OwnChanges(ClusterImage before, ClusterImage after) {
       case MetadataRecord.TeamRemoved r -> entry("deleted team %s", r.name());
       case MetadataRecord.TeamMemberChanged r -> entry("added %s", r.member().text());
       case MetadataRecord.TeamMemberRemoved r -> entry("removed %s from its team", r.principal());
+      case MetadataRecord.TeamPrefixReleased r ->
+          entry("marked the prefix %s of a former team", r.prefix());
       case MetadataRecord.ConfigChanged r -> configured(r);
       case MetadataRecord.FeatureLevelSet r ->
           entry("set feature %s to level %d", r.feature(), r.level());

@@ -3,6 +3,7 @@ package io.dure.controller.topic;
 import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.Job;
 import io.dure.controller.state.Work;
+import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.RegistryTopic;
 import io.dure.metadata.SchemaOrigin;
@@ -19,10 +20,10 @@ final class SchemaOrigins {
   private SchemaOrigins() {}
 
   /** Returns why a topic cannot be deleted yet. */
-  static Optional<String> rejection(ControllerContext context, TopicImage deleted) {
+  static Optional<String> rejection(ClusterImage image, TopicImage deleted) {
     return isRegistry(deleted)
-            && !SchemaOrigin.isRecorded(context.image())
-            && context.image().forClients().topics().stream().anyMatch(SchemaOrigins::isLocal)
+            && !SchemaOrigin.isRecorded(image)
+            && image.forClients().topics().stream().anyMatch(SchemaOrigins::isLocal)
         ? Optional.of(
             "Other topics may have the schema IDs of _schemas, which can be recorded only after the upgrade is finalized. Delete those topics first, or run: %s upgrade finalize"
                 .formatted(ProgramName.DURE))

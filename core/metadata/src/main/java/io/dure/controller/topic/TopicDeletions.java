@@ -8,6 +8,7 @@ import io.dure.controller.state.CommandJob;
 import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.Job;
 import io.dure.controller.state.Work;
+import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicOwner.Action;
@@ -52,7 +53,7 @@ public final class TopicDeletions {
       return Job.none();
     }
     return topic
-        .filter(it -> rejection(it).isEmpty())
+        .filter(it -> rejection(context.image(), it).isEmpty())
         .map(it -> SchemaOrigins.before(context, it))
         .orElseGet(Job::none)
         .whenDone(() -> results.add(delete(ref)));
@@ -108,9 +109,8 @@ public final class TopicDeletions {
   }
 
   /** Returns the rejection if the topic is protected against deletion. */
-  public static Optional<CommandResult.Result> protection(ControllerContext context, TopicId id) {
-    return context
-        .image()
+  public static Optional<CommandResult.Result> protection(ClusterImage image, TopicId id) {
+    return image
         .topic(id)
         .filter(topic -> TopicSettings.of(topic).get(TopicKeys.DELETION_PROTECTION))
         .map(topic ->
@@ -120,18 +120,19 @@ public final class TopicDeletions {
                     .formatted(topic.name(), TopicKeys.DELETION_PROTECTION.key())));
   }
 
-  private Optional<CommandResult.Result> rejection(TopicImage topic) {
+  /** Returns why a topic cannot be deleted. */
+  public static Optional<CommandResult.Result> rejection(ClusterImage image, TopicImage topic) {
     return Action.DELETE
-        .rejection(context.image(), topic.id())
+        .rejection(image, topic.id())
         .map(it -> CommandResult.Result.rejected(it.error(), it.reason()))
-        .or(() -> protection(context, topic.id()))
+        .or(() -> protection(image, topic.id()))
         .or(() ->
-            SchemaOrigins.rejection(context, topic)
+            SchemaOrigins.rejection(image, topic)
                 .map(it -> CommandResult.Result.rejected(WireError.POLICY_VIOLATION, it)));
   }
 
   private CommandResult.TopicDeletion delete(TopicImage topic) {
-    Optional<CommandResult.Result> rejection = rejection(topic);
+    Optional<CommandResult.Result> rejection = rejection(context.image(), topic);
     if (rejection.isPresent()) {
       return new CommandResult.TopicDeletion(
           Optional.of(topic.name()), topic.id(), rejection.get());

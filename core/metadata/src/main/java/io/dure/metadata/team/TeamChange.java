@@ -1,9 +1,11 @@
 package io.dure.metadata.team;
 
 import io.dure.codec.Id;
+import io.dure.codec.Tag;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.security.Acl;
+import io.dure.text.ProgramName;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,9 +23,30 @@ public sealed interface TeamChange {
    * Creates or replaces a team.
    *
    * @param expected the definition that the client has read; empty for a new team
+   * @param adopts whether a new team gets the records that a former team has left under its prefix
    */
   @Id(1)
-  record Define(Optional<Team> expected, Team definition) implements TeamChange {
+  record Define(Optional<Team> expected, Team definition, @Tag(0) boolean adopts)
+      implements TeamChange {
+    public Define(Optional<Team> expected, Team definition) {
+      this(expected, definition, false);
+    }
+
+    /** Returns why a new team cannot be created: its members would read a former team's topics. */
+    public Optional<String> formerTeamRejection(ClusterImage image) {
+      boolean isGuarded = !adopts && image.teams().team(team()).isEmpty();
+      long count =
+          isGuarded
+              ? image.topicsOf(definition).stream()
+                  .filter(it -> image.teams().hadFormerTeam(it.name()))
+                  .count()
+              : 0;
+      return Optional.of(
+              "A former team has left %d topic(s) under the prefix '%s'. Delete them, or hand them over with: %s team create %s --prefix %2$s --adopt"
+                  .formatted(count, definition.prefix(), ProgramName.DURE, team()))
+          .filter(_ -> count > 0);
+    }
+
     @Override
     public String team() {
       return definition.name();
@@ -93,7 +116,10 @@ public sealed interface TeamChange {
   /** Returns the change as the audit log shows it. */
   default String text() {
     return switch (this) {
-      case Define it -> (it.expected.isEmpty() ? "created " : "changed ") + it.definition.text();
+      case Define it ->
+          (it.expected.isEmpty() ? "created " : "changed ")
+              + it.definition.text()
+              + (it.adopts ? ", adopting the records of former teams" : "");
       case Delete it -> "deleted team %s and the ACLs of its roles".formatted(it.team);
       case AddMember it -> "added " + new TeamMember(it.principal, it.team, it.role).text();
       case RemoveMember it -> "removed %s from team %s".formatted(it.principal, it.team);

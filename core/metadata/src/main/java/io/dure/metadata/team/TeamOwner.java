@@ -53,6 +53,13 @@ public record TeamOwner(Team team, ClusterImage image, Authorizer authorizer) {
         : Optional.of("%s is not a member of team '%s'.".formatted(principal, team.name()));
   }
 
+  /** Covers listing the clients of a topic. */
+  public Optional<String> obstacleToObserve(String topic) {
+    return team.ownsTopic(topic)
+        ? Optional.empty()
+        : Optional.of("Topic '%s' does not belong to team '%s'.".formatted(topic, team.name()));
+  }
+
   /** Covers setting, rotating and deleting a password. */
   public Optional<String> obstacleToSetPassword(String principal) {
     return obstacleToDisconnect(principal).or(() -> permissionOutside(principal));

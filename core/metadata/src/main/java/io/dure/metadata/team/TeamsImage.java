@@ -3,6 +3,7 @@ package io.dure.metadata.team;
 import io.dure.base.Check;
 import io.dure.base.SortedTree;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.MetadataRecord.TeamPrefixReleased;
 import io.dure.security.Acl;
 import io.dure.security.AclSet;
 import java.util.ArrayList;
@@ -18,19 +19,22 @@ import java.util.Set;
 /** The teams and their members. Immutable. */
 public final class TeamsImage {
   public static final int MAX_TEAMS = 1_000;
-  public static final TeamsImage EMPTY = new TeamsImage(empty(), empty(), empty());
+  public static final TeamsImage EMPTY = new TeamsImage(empty(), empty(), empty(), empty());
 
   private final SortedTree<String, Team> byName;
   private final SortedTree<String, Team> byPrefix;
   private final SortedTree<String, TeamMember> members;
+  private final SortedTree<String, TeamPrefixReleased> released;
 
   private TeamsImage(
       SortedTree<String, Team> byName,
       SortedTree<String, Team> byPrefix,
-      SortedTree<String, TeamMember> members) {
+      SortedTree<String, TeamMember> members,
+      SortedTree<String, TeamPrefixReleased> released) {
     this.byName = byName;
     this.byPrefix = byPrefix;
     this.members = members;
+    this.released = released;
   }
 
   private static <V> SortedTree<String, V> empty() {
@@ -52,10 +56,15 @@ public final class TeamsImage {
 
   /** Returns the team that owns a topic name. */
   public Optional<Team> ofTopic(String topic) {
-    String name =
-        topic.startsWith(Team.DEAD_LETTERS) ? topic.substring(Team.DEAD_LETTERS.length()) : topic;
+    String name = withoutDeadLetters(topic);
     // No prefix starts with another, so only the closest one can match.
     return byPrefix.floor(name).filter(it -> name.startsWith(it.prefix()));
+  }
+
+  private static String withoutDeadLetters(String topic) {
+    return topic.startsWith(Team.DEAD_LETTERS)
+        ? topic.substring(Team.DEAD_LETTERS.length())
+        : topic;
   }
 
   /** Returns the team of which a principal is a member. */
@@ -81,6 +90,36 @@ public final class TeamsImage {
                 .filter(it -> it.team().equals(own.team()))
                 .forEach(it -> all.add(it.principal())));
     return all;
+  }
+
+  /** Returns the prefixes of former teams. */
+  public Collection<TeamPrefixReleased> released() {
+    return released.values();
+  }
+
+  /** Returns whether a topic name has belonged to a team whose records no team has adopted. */
+  public boolean hadFormerTeam(String topic) {
+    return formerUntilMs(topic) > 0;
+  }
+
+  /**
+   * Returns whether the records that a topic had at a time belong to a former team. A later team
+   * must not restore them, although its role covers the name.
+   */
+  public boolean isOfFormerTeam(String topic, long timeMs) {
+    long untilMs = formerUntilMs(topic);
+    return untilMs > 0 && timeMs <= untilMs && ofTopic(topic).isPresent();
+  }
+
+  private long formerUntilMs(String topic) {
+    String name = withoutDeadLetters(topic);
+    for (int length = released.size() == 0 ? 0 : name.length(); length > 0; length--) {
+      Optional<TeamPrefixReleased> found = released.get(name.substring(0, length));
+      if (found.isPresent()) {
+        return found.get().untilMs();
+      }
+    }
+    return 0;
   }
 
   /** Returns why the team cannot be added, or replace the one of its name. */
@@ -134,21 +173,30 @@ public final class TeamsImage {
     return switch (record) {
       case MetadataRecord.TeamChanged(Team team) ->
           new TeamsImage(
-              byName.with(team.name(), team), byPrefix.with(team.prefix(), team), members);
+              byName.with(team.name(), team),
+              byPrefix.with(team.prefix(), team),
+              members,
+              released);
       case MetadataRecord.TeamRemoved(String name) ->
           new TeamsImage(
-              byName.without(name), byPrefix.without(team(name).orElseThrow().prefix()), members);
+              byName.without(name),
+              byPrefix.without(team(name).orElseThrow().prefix()),
+              members,
+              released);
       case MetadataRecord.TeamMemberChanged(TeamMember member) -> {
         Check.that(team(member.team()).isPresent(), "team %s does not exist", member.team());
-        yield new TeamsImage(byName, byPrefix, members.with(member.principal(), member));
+        yield new TeamsImage(byName, byPrefix, members.with(member.principal(), member), released);
       }
       case MetadataRecord.TeamMemberRemoved(String principal) ->
-          new TeamsImage(byName, byPrefix, members.without(principal));
+          new TeamsImage(byName, byPrefix, members.without(principal), released);
+      case TeamPrefixReleased it ->
+          new TeamsImage(byName, byPrefix, members, released.with(it.prefix(), it));
     };
   }
 
   public void addRecords(List<MetadataRecord> records) {
     all().forEach(it -> records.add(new MetadataRecord.TeamChanged(it)));
     members().forEach(it -> records.add(new MetadataRecord.TeamMemberChanged(it)));
+    records.addAll(released());
   }
 }

@@ -175,6 +175,7 @@ class MetadataCodecTest {
                   new Team.Limits(
                       Optional.of(1L << 41), Optional.of(3), Optional.of(5L), Optional.empty()))),
           new MetadataRecord.TeamRemoved("web"),
+          new MetadataRecord.TeamPrefixReleased("web.", 1_700_000_000_000L),
           new MetadataRecord.PreviousPasswordChanged(
               "ann",
               Optional.of(

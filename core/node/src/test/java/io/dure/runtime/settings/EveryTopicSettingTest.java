@@ -74,6 +74,7 @@ class EveryTopicSettingTest {
               "errors.deadletterqueue.group.enable",
               "ShareSettingChangesTest",
               "deadLetterTopicMustExistAndAcceptDeadLetters"),
+          tested("description", "TeamLifeIT", "ownerSeesEveryClientOfItsTopicsAndNoFalseZero"),
           tested("deletion.protection", "DeletedTopicsTest", "protectedTopicCannotBeDeleted"),
           tested(
               "registry.enable", "RegistryTopicTest", "clientsCannotChangeTheTopicOfTheRegistry"),
@@ -190,6 +191,7 @@ class EveryTopicSettingTest {
                         DURABILITY,
                         "backup.enable",
                         "deletion.protection",
+                        "description",
                         "registry.enable",
                         "registry.id",
                         "restore.window.ms",

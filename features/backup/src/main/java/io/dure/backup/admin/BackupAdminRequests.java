@@ -17,8 +17,10 @@ import io.dure.broker.operation.AdminHandler;
 import io.dure.broker.operation.Operations;
 import io.dure.broker.operation.Permission;
 import io.dure.broker.request.Denial;
+import io.dure.broker.request.RequestContext;
 import io.dure.config.BackupKeys;
 import io.dure.metadata.Access;
+import io.dure.metadata.team.TeamOwner;
 import io.dure.model.BackupStatus;
 import io.dure.model.PointRef;
 import io.dure.rpc.BackupAdminRequest;
@@ -74,12 +76,25 @@ public final class BackupAdminRequests {
     Permission administrator = Permission.ADMINISTRATOR;
     var damage = new DamageRequests(services);
     var purges = new PurgeRequests(services);
+    var owners = new OwnerRestores(services);
+    Function<RequestContext, Optional<TeamOwner>> owner =
+        context -> table.ownerOf(context).filter(_ -> !table.isAdministrator(context));
     table
         .read(
             DescribeBackup.class,
             Permission.cluster(AclOperation.DESCRIBE)
-                .and(Permission.topic(AclOperation.DESCRIBE).when("to list its damage")),
-            withAccess(access -> handler(_ -> status(access))))
+                .and(Permission.topic(AclOperation.DESCRIBE).when("to list its damage"))
+                .orOwner(DescribeBackup.class, (_, _) -> Optional.empty()),
+            withContext(context ->
+                handler(_ ->
+                    status(context.access())
+                        .map(status ->
+                            owner
+                                .apply(context)
+                                .filter(_ ->
+                                    !context.access().allowsQuietlyOnCluster(AclOperation.DESCRIBE))
+                                .map(it -> owners.visible(it, status))
+                                .orElse(status)))))
         .change(
             CreateRestorePoint.class,
             administrator,
@@ -90,8 +105,27 @@ public final class BackupAdminRequests {
             administrator,
             (it, response, _) -> purges.auditText(it, response),
             limited(purges::purge))
-        .read(ListRestorePoints.class, administrator, limited(this::list))
-        .read(DescribeRestorePoint.class, administrator, limited(this::describe))
+        .read(
+            ListRestorePoints.class,
+            administrator.orOwner(ListRestorePoints.class, (_, it) -> owners.obstacleToList(it)),
+            withContext(context ->
+                limited(it ->
+                    list(
+                        owner.apply(context).isPresent()
+                            ? new ListRestorePoints(services.ownUrl())
+                            : it))))
+        .read(
+            DescribeRestorePoint.class,
+            administrator.orOwner(
+                DescribeRestorePoint.class, (user, it) -> owners.obstacleToRead(user, it.point())),
+            withContext(context ->
+                limited(request ->
+                    describe(request)
+                        .map(point ->
+                            owner
+                                .apply(context)
+                                .map(it -> owners.visible(it, point))
+                                .orElse(point)))))
         .read(VerifyRestorePoint.class, administrator, limited(this::verify))
         .change(
             AcceptDamage.class,
@@ -100,14 +134,18 @@ public final class BackupAdminRequests {
             withAccess(access -> limited(it -> damage.accept(it, access))))
         .change(
             RestoreBackup.class,
-            RestorePermissions.TO_START,
+            RestorePermissions.TO_START.orOwner(
+                RestoreBackup.class,
+                (user, it) -> owners.obstacleToRestore(user, it.point(), it.options())),
             (it, response, _) ->
                 Optional.of(RestoreRequests.auditText(it, response))
                     .filter(_ -> !it.validateOnly()),
             withAccess(access -> limited(it -> restores.restore(it, valid(it.point()), access))))
         .read(
             FindRestoreGaps.class,
-            administrator,
+            administrator.orOwner(
+                FindRestoreGaps.class,
+                (user, it) -> owners.obstacleToRestore(user, it.point(), it.options())),
             limited(it -> restores.findGaps(it, valid(it.point()))))
         .read(
             ListRestoringTopics.class,
@@ -115,12 +153,14 @@ public final class BackupAdminRequests {
             withAccess(access -> handler(it -> Async.of(restores.restoring(it, access)))))
         .change(
             AcceptRestoreGaps.class,
-            administrator,
+            administrator.orOwner(
+                AcceptRestoreGaps.class, (user, it) -> owners.obstacleToSteer(user, it.id())),
             (it, _, _) -> Optional.of(RestoreRequests.auditText(it)),
             limited(restores::acceptGaps))
         .change(
             CancelRestore.class,
-            RestorePermissions.TO_CANCEL,
+            RestorePermissions.TO_CANCEL.orOwner(
+                CancelRestore.class, (user, it) -> owners.obstacleToSteer(user, it.id())),
             (_, _, _) -> Optional.of("canceled the restore and erased its topics"),
             withAccess(access -> handler(it -> restores.cancel(it, access))));
   }
@@ -148,8 +188,13 @@ public final class BackupAdminRequests {
 
   private static <Q, R> AdminHandler<Q, R> withAccess(
       Function<Access, AdminHandler<Q, R>> handler) {
+    return withContext(context -> handler.apply(context.access()));
+  }
+
+  private static <Q, R> AdminHandler<Q, R> withContext(
+      Function<RequestContext, AdminHandler<Q, R>> handler) {
     return (request, context, done, rejected) ->
-        handler.apply(context.access()).handle(request, context, done, rejected);
+        handler.apply(context).handle(request, context, done, rejected);
   }
 
   private static Denial denial(StepException e) {

@@ -41,6 +41,7 @@ import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.text.PrintableText;
 import io.dure.text.ProgramName;
+import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -59,6 +60,9 @@ record RestoreRequests(BackupServices services, Downloads downloads) {
   private static final int MAX_AUDITED_GAPS = 5;
   private static final String UNKNOWN_GROUPS =
       "The offsets of the groups have a gap, so it is unknown which groups would be restored. Restore as a user with Read on all groups and on the restored topics, or add --without-groups.";
+
+  private static final String HIDDEN_GROUPS =
+      "Authorization failed: READ permission is required on every group that has offsets in these topics. To omit the offsets, add --without-groups.";
 
   static String auditText(RestoreBackup request, Optional<RestoreBackup.Response> response) {
     RestoreOptions options =
@@ -221,10 +225,20 @@ record RestoreRequests(BackupServices services, Downloads downloads) {
         ? Async.DONE
         : new GroupRestore(services, downloads, id, plan)
             .read(groups -> {
+              if (groups.stream().anyMatch(it -> isHidden(it.groupId(), access))) {
+                throw new DeniedException(
+                    new Denial(WireError.GROUP_AUTHORIZATION_FAILED, HIDDEN_GROUPS));
+              }
               require(RestorePermissions.of(plan, groups), access);
               return Async.DONE;
             })
             .accept(isComplete -> reject(Optional.of(UNKNOWN_GROUPS).filter(_ -> !isComplete)));
+  }
+
+  /** A denial must not name a group of another team. */
+  private static boolean isHidden(String group, Access access) {
+    return Stream.of(AclOperation.DESCRIBE, AclOperation.READ)
+        .noneMatch(it -> access.allowsQuietly(it, ResourceType.GROUP, group));
   }
 
   private void require(List<ManualPermission> permissions, Access access) {

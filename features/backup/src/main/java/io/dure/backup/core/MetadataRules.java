@@ -119,6 +119,7 @@ public final class MetadataRules {
         case ScramCredentialChanged it -> rules.addUnless(it, rules.obstacleTo(it.user(), it));
         case PreviousPasswordChanged it -> rules.addUnless(it, rules.obstacleTo(it.user(), it));
         case CredentialsLinked it -> rules.addUnless(it, rules.obstacleTo(it.user(), it));
+        case MetadataRecord.TeamPrefixReleased it -> rules.selectRelease(it);
         default -> {} // a point also has the remote ranges, which are restored with their topics
       }
     }
@@ -209,6 +210,15 @@ public final class MetadataRules {
                 .map(_ -> Reason.OWN_VALUE)
                 .or(() -> Optional.of(Reason.WITHOUT_TEAM).filter(_ -> !fits)));
       }
+    }
+  }
+
+  private void selectRelease(MetadataRecord.TeamPrefixReleased release) {
+    ClusterImage image = existing.image();
+    if (image.teams().released().stream().noneMatch(it -> it.prefix().equals(release.prefix()))) {
+      addUnless(
+          release,
+          Optional.of(Reason.FEATURE_LEVEL).filter(_ -> !release.requiredLevel().isReached(image)));
     }
   }
 

@@ -126,6 +126,8 @@ public record RestoredMetadata(
                       text(it.entity()));
           case MetadataRecord.TeamChanged it -> it.team().text();
           case MetadataRecord.TeamMemberChanged it -> it.member().text();
+          case MetadataRecord.TeamPrefixReleased it ->
+              "prefix " + it.prefix() + " of a former team";
           case AclCreated it -> "ACL " + it.acl().text();
           case ScramCredentialChanged it -> "user " + it.user();
           case PreviousPasswordChanged it -> "previous password of user " + it.user();

@@ -124,7 +124,9 @@ class ConsequencesIT {
 
     assertThat(dryRun("team remove web ann")).contains("wrote to web.clicks");
     assertThat(dryRun("team add web ann --role reader")).contains("wrote to web.clicks");
-    assertThat(dryRun("team add web ann --role writer")).doesNotContain("warning");
+    assertThat(dryRun("team add web ann --role writer"))
+        .contains("may be in use")
+        .doesNotContain("wrote to");
     assertThat(declined("team alter web --storage 1"))
         .containsPattern("writes (will|may) be rejected");
     assertThat(as("ann", "team share web bob --read web.clicks")).doesNotContain("warning");
@@ -168,7 +170,7 @@ class ConsequencesIT {
         .contains("deleted more than 1h ago")
         .doesNotContain("restore points");
     assertThat(declined("topic add-partitions prices --to 3"))
-        .contains("and compaction keeps the old values");
+        .contains("compaction keeps the old values");
     assertThat(admin("topic add-partitions prices --to 3"))
         .contains("moves most keys", "now has 3 partitions");
     assertSuccess(run(terminal, "admin", "topic add-partitions prices --to 4 --yes"));
@@ -267,10 +269,8 @@ class ConsequencesIT {
     admin("acl add remover delete topic brief");
 
     assertThat(unchanged(terminal, "remover", "topic delete brief", 1))
-        .contains("settings of topic brief", "may be permanent", "[y/N]");
-    assertThat(unchanged(script, "remover", "topic truncate brief --dry-run", 0))
-        .contains("settings of topic brief", "may reject");
-    assertThat(unchanged(script, "admin", "topic delete absent", 1)).doesNotContain("settings of");
+        .contains("erases topic brief permanently", "[y/N]");
+    assertThat(unchanged(script, "admin", "topic delete absent", 1)).doesNotContain("warning");
   }
 
   @Test
@@ -302,7 +302,7 @@ class ConsequencesIT {
             it -> it.contains("impossible to redrive 1 dead record"));
     admin("user create outsider");
     assertThat(unchanged(terminal, "outsider", "queue delete doomed", 1))
-        .contains("impossible to redrive any dead records");
+        .doesNotContain("redrive", "[y/N]");
   }
 
   @Test

@@ -241,7 +241,7 @@ class ResourceFilesIT {
             "deletes about 1 record",
             "forgets 1 unfinished record in pay.jobs",
             "read pay.payments",
-            "- user pay-api\n    in use");
+            "- user pay-api\n    the password of pay-api is in use");
     apply(" --prune --allow-loss", less);
     assertSuccess(withFile("ci", "plan --check", less));
     assertThat(succeed("admin", "user list")).contains("etl").doesNotContain("pay-api");

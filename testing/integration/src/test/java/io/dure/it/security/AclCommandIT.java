@@ -26,7 +26,7 @@ class AclCommandIT {
           .contains("this closes topic a,")
           .doesNotContain("unchanged");
       assertThat(acl(cluster, "remove root --read a"))
-          .contains("Still allowed by another ACL: root may read topic a*")
+          .contains("still allowed by another ACL: root may read topic a*")
           .doesNotContain("to all users");
       assertThat(acl(cluster, "remove root --all")).contains("this opens topic a* to all users");
       assertJson(
@@ -36,7 +36,7 @@ class AclCommandIT {
            'type':'TOPIC','pattern':'PREFIXED','name':'b','host':'*'}]}
           """);
       assertThat(acl(cluster, "add ann --write b"))
-          .contains("Still denied by an ACL that takes precedence: ann may not write topic b*");
+          .contains("still denied by an ACL that takes precedence: ann may not write topic b*");
     }
   }
 

@@ -78,6 +78,7 @@ final class UndrawnSettings {
               "backup.secret"),
           keys(
               "Only the registry's topic can have it, and the registry sets it", "registry.enable"),
+          keys("It is only shown to users", "description"),
           keys("It makes the registry reject IDs, which SchemaOriginTest covers", "registry.id"),
           keys("Runs need several restore points within a few seconds", "backup.interval.ms"),
           keys(

@@ -37,7 +37,7 @@ public final class PartitionAppends {
   static final long COORDINATOR_WAIT_MS = 10_000;
 
   static final String NO_SPACE =
-      "too many replicas are low on disk space or have too many open files; records will be"
+      "too many replicas are unreachable, low on disk space or have too many open files; records will be"
           + " accepted again when resources are available";
 
   private static final AppendOutcome OLD_DUPLICATE =

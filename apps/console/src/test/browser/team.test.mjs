@@ -1,0 +1,56 @@
+// The page of a team, and the previews of an owner's actions, on a broker with logins and ACLs.
+
+import fs from 'node:fs';
+
+const USERS = ['admin', 'web-ops', 'etl'].map((user) => `user_${user}="secret"`).join(' ');
+const SETTINGS = {
+  'sasl.enabled.mechanisms': 'PLAIN',
+  'listener.name.sasl_plaintext.plain.sasl.jaas.config': `org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="secret" ${USERS};`,
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:admin',
+};
+
+export default async function ({page, startBroker, until, capture}) {
+  const broker = await startBroker('team', ['--listen', 'SASL_PLAINTEXT://127.0.0.1:0', ...Object.entries(SETTINGS).flatMap(([key, value]) => ['-c', `${key}=${value}`])]);
+  const as = (user, line) => {
+    const file = `${broker.directory}-${user}.properties`;
+    fs.writeFileSync(file, 'security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\n'
+      + `sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="${user}" password="secret";\n`);
+    return broker.dure([...line.split(' '), '--command-config', file]);
+  };
+  const shows = (what, text, within = page) => until(what, () => within.getByText(text).first().isVisible());
+  const dialog = page.locator('dialog');
+
+  await as('admin', 'team create web --storage 1GiB --consume 5MB');
+  await as('admin', 'team add web web-ops --role owner');
+  await as('web-ops', 'topic create web.clicks -p 1 -c description=<b>Clicks</b>');
+  await as('web-ops', 'team share web etl --write web.clicks');
+  await as('etl', 'produce web.clicks -m a');
+
+  await page.goto(broker.url + '/#/topics');
+  await page.locator('.login [name=user]').fill('web-ops');
+  await page.locator('.login [name=password]').fill('secret');
+  await page.keyboard.press('Enter');
+  await page.locator('#to-team').click();
+  await shows('the page has the limits', /of 1\.0 GB/);
+  await shows('the page lists the members', 'owner', page.locator('#team-members'));
+  await shows('the page lists the shared topics', 'etl · ALLOW · write topic web.clicks');
+  await capture('team');
+  await page.getByRole('button', {name: 'Readers and writers of web.clicks'}).click();
+  await shows('an owner sees the writer of another team', 'etl', dialog);
+  await capture('clients');
+  await dialog.getByRole('button', {name: 'Close'}).click();
+
+  await page.getByRole('link', {name: 'web.clicks'}).click();
+  await shows('the description of a topic stays text', '<b>Clicks</b>');
+  await page.locator('.menu summary').click();
+  await page.locator('.menu button').last().click();
+  await shows('the deletion names its consequences', 'deletes about 1 record', dialog);
+  await capture('delete');
+  await page.keyboard.press('Escape');
+
+  await as('admin', 'team alter web --storage 1');
+  await page.locator('#to-team').click();
+  await shows('the page names the limit that rejects writes', 'has reached its limit');
+  await until('the header does not call a full team healthy', () => page.locator('#summary.bad').isVisible());
+}
