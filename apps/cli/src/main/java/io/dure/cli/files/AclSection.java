@@ -5,10 +5,7 @@ import static io.dure.text.Json.object;
 import io.dure.admin.AclText;
 import io.dure.admin.Grant;
 import io.dure.cli.client.AclSyntax;
-import io.dure.cli.files.Change.Action;
-import io.dure.cli.security.AclView;
 import io.dure.cli.terminal.CommandException;
-import io.dure.rpc.ProposedChange;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.PatternType;
@@ -18,14 +15,11 @@ import io.dure.security.ResourceType;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,17 +30,9 @@ final class AclSection {
   private static final Set<ResourceType> UNOWNED =
       Set.of(ResourceType.CLUSTER, ResourceType.USER, ResourceType.DELEGATION_TOKEN);
 
-  private static final String ANONYMOUS = AclSyntax.USER_TYPE + "ANONYMOUS";
+  static final String ANONYMOUS = AclSyntax.USER_TYPE + "ANONYMOUS";
 
-  private final Map<Acl, Location> declared = new HashMap<>();
-
-  /** The ACLs of present and planned roles, which change only together with their members. */
-  final Set<Acl> ofRoles = new HashSet<>();
-
-  /** The ACLs that the plan adds, including those of roles. */
-  final Map<Acl, Change> added = new HashMap<>();
-
-  final Map<Acl, Change> removed = new HashMap<>();
+  final Map<Acl, Location> declared = new HashMap<>();
 
   AclSection(ResourceFiles files, Problems problems) {
     List<String> keys = new ArrayList<>(List.of("user", "allow", "deny", "from", "pattern"));
@@ -109,56 +95,8 @@ final class AclSection {
     declared.putIfAbsent(acl, at);
   }
 
-  boolean isDeclared(Acl acl) {
-    return declared.containsKey(acl);
-  }
-
   void forEachDeclared(BiConsumer<Acl, Location> action) {
     declared.forEach(action);
-  }
-
-  void compare(Plan plan, TeamSection teams) throws ExecutionException, InterruptedException {
-    if (declared.isEmpty()
-        && plan.ownership.users().isEmpty()
-        && plan.ownership.prefixes("acls").isEmpty()
-        && plan.ownership.prefixes("users").isEmpty()) {
-      return;
-    }
-    Set<Acl> actual = new HashSet<>(plan.state.acls());
-    var wanted = new HashMap<Acl, Location>();
-    // Kafka's tools store ACLs that this one would not create, and an export must accept them.
-    declared.forEach((acl, at) ->
-        plan.problems.attempt(() -> wanted.put(actual.contains(acl) ? acl : checked(acl, at), at)));
-    Step<Acl> creations = plan.step(Step.batched(plan.state::addAcls));
-    Step<Acl> deletions = plan.removal(Step.batched(plan.state::removeAcls));
-    Step<Acl> ownDenials = plan.last(Step.batched(plan.state::addAcls));
-    Step<Acl> ownDeletions = plan.last(Step.batched(plan.state::removeAcls));
-    for (Acl acl : AclView.of(wanted.keySet()).rules()) {
-      if (!actual.contains(acl) && !added.containsKey(acl)) {
-        Change change = change(plan, Action.CREATE, acl, Objects.requireNonNull(wanted.get(acl)));
-        boolean restrictsSelf = acl.permission() == PermissionType.DENY && appliesToSelf(plan, acl);
-        (restrictsSelf ? ownDenials : creations).add(change, acl);
-        if (!plan.state.hasAuthorizer()) {
-          change.reject(
-              "the cluster has no ACLs, because it was started without --secure or an authorizer");
-        }
-      }
-    }
-    for (Acl acl : plan.state.acls()) {
-      Optional<Location> owner =
-          wanted.containsKey(acl) || ofRoles.contains(acl)
-              ? Optional.empty()
-              : plan.ownership.of(acl, teams.after.values());
-      if (owner.isPresent()) {
-        Change change = change(plan, Action.REMOVE, acl, owner.get());
-        (appliesToSelf(plan, acl) && plan.includes(change) ? ownDeletions : deletions)
-            .add(change, acl);
-      }
-    }
-  }
-
-  private static boolean appliesToSelf(Plan plan, Acl acl) {
-    return acl.principal().equals(Acl.EVERYONE) || plan.state.isSelf(acl.principal());
   }
 
   /** Returns the name that decides to which prefix an ACL belongs. */
@@ -166,27 +104,8 @@ final class AclSection {
     return Optional.of(acl.resource().name()).filter(_ -> !UNOWNED.contains(acl.resource().type()));
   }
 
-  private Change change(Plan plan, Action action, Acl acl, Location at)
-      throws ExecutionException, InterruptedException {
-    Change change = plan.add(action, "acl", AclText.describe(acl), at);
-    boolean isOwnShare = action == Action.CREATE && plan.state.isSelf(acl.principal());
-    boolean isForOneUser =
-        !acl.principal().equals(Acl.EVERYONE) && !acl.principal().equals(ANONYMOUS);
-    plan.requireToManage(
-        change,
-        it ->
-            it.team().canShareWith(acl) && isForOneUser && !isOwnShare
-                ? Optional.empty()
-                : Optional.of(
-                    "an owner can only share topics with another user, for reading or writing; any other ACL requires ALTER on the cluster"));
-    (change.isRemoval() ? removed : added).put(acl, change);
-    change.parts.add(
-        change.isRemoval() ? new ProposedChange.RemoveAcl(acl) : new ProposedChange.AddAcl(acl));
-    return change;
-  }
-
   /** Applies the checks of {@code dure acl add}. */
-  private static Acl checked(Acl acl, Location at) {
+  static Acl checked(Acl acl, Location at) {
     ResourcePattern resource = acl.resource();
     try {
       AclSyntax.operation(acl.operation().name(), resource.type());

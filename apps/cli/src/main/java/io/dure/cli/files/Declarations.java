@@ -57,9 +57,10 @@ final class Declarations {
   Plan plan(ClusterState state, Plan.Mode mode, Optional<Path> clientFiles)
       throws ExecutionException, InterruptedException {
     var plan = new Plan(state, ownership, mode);
-    teams.compare(plan);
+    var teamChanges = new TeamComparison(plan, teams);
+    teamChanges.compare();
     plan.problems.requireNone();
-    var confinement = new TeamConfinement(files, plan, teams);
+    var confinement = new TeamConfinement(files, plan, teamChanges);
     confinement.checkNames();
     plan.problems.requireNone();
     ownedTeam(state).ifPresent(state::actAsOwnerOf);
@@ -68,18 +69,22 @@ final class Declarations {
           "--prune removes nothing, because the files have no team, prefixes or users");
     }
     queues.complete(plan, topics);
-    topics.compare(plan);
-    schemas.compare(plan);
+    var topicChanges = new TopicComparison(plan, topics);
+    topicChanges.compare();
+    new SchemaComparison(plan, schemas).compare();
     try {
-      members.compare(plan, teams, acls);
-      acls.compare(plan, teams);
-      users.compare(plan, members, acls, clientFiles);
-      users.checkRemovals(plan, members);
-      confinement.checkUsers(acls, users);
+      var aclChanges = new AclComparison(plan, acls, teamChanges);
+      var memberChanges = new MemberComparison(plan, members, teamChanges, aclChanges);
+      var userChanges = new UserComparison(plan, users, memberChanges, aclChanges);
+      memberChanges.compare();
+      aclChanges.compare();
+      userChanges.compare(clientFiles);
+      userChanges.checkRemovals();
+      confinement.checkUsers(aclChanges, userChanges);
       if (clientFiles.isPresent() && state.owned().isEmpty()) {
-        confinement.checkPasswordFiles(users);
+        confinement.checkPasswordFiles(userChanges);
       }
-      quotas.compare(plan);
+      new QuotaComparison(plan, quotas).compare();
     } catch (ExecutionException e) {
       if (!(e.getCause() instanceof ClusterAuthorizationException) || access.isEmpty()) {
         throw e;
@@ -89,9 +94,9 @@ final class Declarations {
           .error(
               "users, members, acls and quotas can be compared only with DESCRIBE and DESCRIBE_CONFIGS on the cluster, or by the owner of a team if all documents are that team's");
     }
-    queues.compare(plan, topics);
+    new QueueComparison(plan, queues, topicChanges).compare();
     plan.problems.requireNone();
-    TeamRules.check(plan, teams, topics);
+    TeamRules.check(plan, teamChanges, topics, topicChanges);
     plan.preview();
     return plan;
   }

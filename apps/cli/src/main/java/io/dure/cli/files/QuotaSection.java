@@ -1,29 +1,20 @@
 package io.dure.cli.files;
 
 import io.dure.admin.AclText;
-import io.dure.cli.client.AclSyntax;
 import io.dure.cli.config.QuotaKind;
 import io.dure.cli.config.QuotaTarget;
-import io.dure.cli.files.Change.Action;
 import io.dure.text.Units;
 import java.math.BigDecimal;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterClientQuotasOptions;
-import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.jspecify.annotations.Nullable;
 
@@ -34,9 +25,9 @@ final class QuotaSection {
       List.of(ClientQuotaEntity.USER, ClientQuotaEntity.CLIENT_ID, ClientQuotaEntity.IP);
   private static final String DEFAULT = "*";
 
-  private record Declared(Location at, Map<String, Double> limits) {}
+  record Declared(Location at, Map<String, Double> limits) {}
 
-  private final Map<ClientQuotaEntity, Declared> declared = new HashMap<>();
+  final Map<ClientQuotaEntity, Declared> declared = new HashMap<>();
 
   QuotaSection(ResourceFiles files, Problems problems) {
     files.forEachItem(
@@ -78,63 +69,16 @@ final class QuotaSection {
     declared.forEach((entity, it) -> action.accept(entity, it.at()));
   }
 
-  void compare(Plan plan) throws ExecutionException, InterruptedException {
-    Map<String, Location> ownUsers = plan.ownership.users();
-    if (declared.isEmpty() && ownUsers.isEmpty() && plan.ownership.prefixes("quotas").isEmpty()) {
-      return;
-    }
-    Admin admin = plan.state.admin;
-    Map<ClientQuotaEntity, Map<String, Double>> actual = plan.state.quotas();
-    Function<Boolean, Step.Sender<ClientQuotaAlteration>> sender =
-        only ->
-            batch -> {
-              var results =
-                  admin
-                      .alterClientQuotas(batch, new AlterClientQuotasOptions().validateOnly(only))
-                      .values();
-              return it -> results.get(it.entity());
-            };
-    Step<ClientQuotaAlteration> alterations = plan.step(Step.validated(sender));
-    Step<ClientQuotaAlteration> removals = plan.removal(Step.batched(sender.apply(false)));
-    var entities = new ArrayList<>(actual.keySet());
-    declared.keySet().stream().filter(it -> !actual.containsKey(it)).forEach(entities::add);
-    entities.sort(Comparator.comparing(QuotaTarget::describe));
-    for (ClientQuotaEntity entity : entities) {
-      Declared wanted = declared.get(entity);
-      Map<String, Double> before = actual.getOrDefault(entity, Map.of());
-      Map<String, Double> after = wanted == null ? Map.of() : wanted.limits();
-      Optional<Location> at =
-          wanted != null
-              ? Optional.of(wanted.at())
-              : Optional.ofNullable(ownUsers.get(AclSyntax.USER_TYPE + user(entity)))
-                  .or(() -> plan.ownership.ofUser("quotas", owner(entity)));
-      if (at.isPresent() && !before.equals(after)) {
-        Action action =
-            wanted == null ? Action.REMOVE : before.isEmpty() ? Action.CREATE : Action.UPDATE;
-        Change change = plan.add(action, "quota", QuotaTarget.describe(entity), at.get());
-        change.fields.addAll(Change.differences(fields(before), fields(after)));
-        var operations =
-            Stream.concat(before.keySet().stream(), after.keySet().stream())
-                .distinct()
-                .map(key -> new ClientQuotaAlteration.Op(key, after.get(key)))
-                .toList();
-        (wanted == null ? removals : alterations)
-            .add(change, new ClientQuotaAlteration(entity, operations));
-        plan.requireOnCluster(change, org.apache.kafka.common.acl.AclOperation.ALTER_CONFIGS);
-      }
-    }
-  }
-
   static ClientQuotaEntity ofUser(String name) {
     return new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, name));
   }
 
-  private static String user(ClientQuotaEntity entity) {
+  static String user(ClientQuotaEntity entity) {
     return Objects.requireNonNullElse(entity.entries().get(ClientQuotaEntity.USER), "");
   }
 
   /** Returns the name that decides to which prefix a quota belongs. */
-  private static String owner(ClientQuotaEntity entity) {
+  static String owner(ClientQuotaEntity entity) {
     return entity.entries().containsKey(ClientQuotaEntity.USER)
         ? user(entity)
         : Objects.requireNonNullElse(entity.entries().get(ClientQuotaEntity.CLIENT_ID), "");

@@ -23,7 +23,7 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
  * administrator applies it. The name of its file or directory ties it to the team, because its
  * editor could remove the key that names it.
  */
-record TeamConfinement(ResourceFiles files, Plan plan, TeamSection teams) {
+record TeamConfinement(ResourceFiles files, Plan plan, TeamComparison teams) {
   private static final String ADVICE = "only a document without a team can declare it";
 
   /** Checks what does not depend on the present permissions. */
@@ -128,7 +128,7 @@ record TeamConfinement(ResourceFiles files, Plan plan, TeamSection teams) {
    * Checks that no document takes a user that has permissions elsewhere, whether as a member or by
    * giving it a password. Others grant permissions to a name of the team knowing whose it is.
    */
-  void checkUsers(AclSection acls, UserSection users)
+  void checkUsers(AclComparison acls, UserComparison users)
       throws ExecutionException, InterruptedException {
     List<Yaml> documents =
         files.with("team").stream()
@@ -159,7 +159,7 @@ record TeamConfinement(ResourceFiles files, Plan plan, TeamSection teams) {
    * Checks that no document reads another's secret as the password of a new user, whose client
    * files would reveal it.
    */
-  void checkPasswordFiles(UserSection users) {
+  void checkPasswordFiles(UserComparison users) {
     for (Yaml document : files.with("team")) {
       Team team = teamNamed(TeamSection.nameOf(document).orElseThrow());
       entries(document, "users")

@@ -29,7 +29,7 @@ final class TeamRules {
 
   private TeamRules() {}
 
-  static void check(Plan plan, TeamSection teams, TopicSection topics)
+  static void check(Plan plan, TeamComparison teams, TopicSection section, TopicComparison topics)
       throws ExecutionException, InterruptedException {
     // The controller would add settings to a dead-letter topic that its declaration lacks.
     boolean needsDefaults =
@@ -46,7 +46,7 @@ final class TeamRules {
         if (!team.ownsTopic(change.name)) {
           continue;
         }
-        TopicSection.Declared wanted = Objects.requireNonNull(topics.declared.get(change.name));
+        TopicSection.Declared wanted = Objects.requireNonNull(section.declared.get(change.name));
         Map<String, String> before = new HashMap<>(defaults);
         Map<String, String> after = new HashMap<>(defaults);
         Optional<ClusterState.Topic> actual = Optional.ofNullable(topics.existing.get(change.name));
