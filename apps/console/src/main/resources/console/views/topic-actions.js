@@ -31,7 +31,6 @@ addWords({
     ta_brokers: 'Brokers',
     ta_moved: 'Requested the reassignment of {name}.',
     ta_movehint: 'Enter broker IDs separated by commas. The first is the preferred leader. Online brokers: {brokers}.',
-    ta_fewer: 'This reduces the number of replicas from {from} to {to}.',
   },
   ko: {
     ta_third:
@@ -56,7 +55,6 @@ addWords({
     ta_brokers: '브로커',
     ta_moved: '{name}의 재할당을 요청했습니다.',
     ta_movehint: '브로커 ID를 쉼표로 구분해 입력하세요. 첫 번째 브로커가 선호 리더입니다. 온라인 브로커: {brokers}.',
-    ta_fewer: '복제본이 {from}개에서 {to}개로 줄어듭니다.',
   },
 });
 
@@ -245,11 +243,6 @@ export function deleteRecords(topic, partitions, done) {
 export function moveReplicas(topic, {p: partition, replicas}, brokers, done) {
   const name = topic + '-' + partition;
   const target = data => data.get('to').replaceAll(' ', '');
-  const warning = h('p', {class: 'warntext note'});
-  const warn = ({target: input}) => {
-    const to = input.value.split(',').filter(id => id.trim()).length;
-    warning.textContent = to > 0 && to < replicas.length ? t('ta_fewer', {from: replicas.length, to}) : '';
-  };
   const {form} = actionDialog({
     title: t('ta_movetitle', {name}),
     button: t('ta_move'),
@@ -268,10 +261,12 @@ export function moveReplicas(topic, {p: partition, replicas}, brokers, done) {
         'label',
         {class: 'field'},
         t('ta_brokers'),
-        h('input', {name: 'to', value: replicas.join(','), required: true, autocomplete: 'off', oninput: warn}),
+        h('input', {name: 'to', value: replicas.join(','), required: true, autocomplete: 'off'}),
       ),
-      warning,
     ],
+    preview: consequences('topic/reassign', data =>
+      /[^,]$/.test(target(data)) ? {topic, partition, to: target(data)} : null,
+    ),
     command: data => [
       'topic',
       'reassign',

@@ -18,6 +18,7 @@ import io.dure.rpc.ProposedChange.DeleteGroup;
 import io.dure.rpc.ProposedChange.DeleteSchema;
 import io.dure.rpc.ProposedChange.DeleteTopic;
 import io.dure.rpc.ProposedChange.DeleteUser;
+import io.dure.rpc.ProposedChange.ReassignTopic;
 import io.dure.rpc.ProposedChange.RemoveAcl;
 import io.dure.rpc.ProposedChange.ReplacePassword;
 import io.dure.rpc.ProposedChange.TruncateTopic;
@@ -55,6 +56,7 @@ public final class ChangeRisks {
       case DeleteTopic _,
           AddPartitions _,
           TruncateTopic _,
+          ReassignTopic _,
           DeleteGroup _,
           DeleteUser _,
           ReplacePassword _,
@@ -80,6 +82,7 @@ public final class ChangeRisks {
       case DeleteTopic it -> "topic " + it.topic();
       case AddPartitions it -> "topic " + it.topic();
       case TruncateTopic it -> "topic " + it.topic();
+      case ReassignTopic it -> "topic " + it.topic();
       case ConfigureTopic it -> "topic " + it.topic();
       case ConfigureBrokers it -> it.broker().map(id -> "broker " + id).orElse("all brokers");
       case ConfigureGroup it -> "group " + it.group();

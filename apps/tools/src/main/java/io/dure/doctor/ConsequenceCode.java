@@ -72,6 +72,14 @@ public enum ConsequenceCode {
       LOSS,
       "topic {topic}: moves most keys to other partitions, so new records lose their order with about {records} {records:record|records}; partitions cannot be removed",
       "{topic} 토픽: 대부분의 키가 다른 파티션으로 옮겨져, 새 레코드와 기존 레코드 약 {records}개 사이의 순서가 보장되지 않습니다. 파티션은 줄일 수 없습니다."),
+  DELETES_REPLICAS(
+      LOSS,
+      "this deletes {count} {count:replica|replicas} of {topic}, which then tolerates fewer broker failures",
+      "{topic} 토픽의 복제본 {count}개가 삭제되어, 견딜 수 있는 브로커 장애가 줄어듭니다."),
+  TWO_REPLICAS(
+      WARNING,
+      "while one of two replicas is offline, writes are on one disk with min.insync.replicas=1, and are otherwise rejected",
+      "복제본 두 개 중 하나가 오프라인이면, min.insync.replicas=1일 때는 디스크 하나에만 기록되고 그 외에는 쓰기가 거부됩니다."),
   KEEPS_OLD_VALUES(
       LOSS,
       "topic {topic}: compaction keeps the old values of moved keys, even after a tombstone",

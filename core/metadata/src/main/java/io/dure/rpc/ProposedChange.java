@@ -30,6 +30,12 @@ public sealed interface ProposedChange {
   @Id(4)
   record TruncateTopic(String topic, Map<Integer, Long> offsets) implements ProposedChange {}
 
+  /**
+   * @param replicas the new number of replicas, by partition
+   */
+  @Id(16)
+  record ReassignTopic(String topic, Map<Integer, Integer> replicas) implements ProposedChange {}
+
   @Id(5)
   record ConfigureTopic(String topic, Map<String, Optional<String>> settings)
       implements ProposedChange {}

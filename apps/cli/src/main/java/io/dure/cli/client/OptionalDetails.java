@@ -65,16 +65,6 @@ public final class OptionalDetails {
     return topicConfig(admin, topic).map(OptionalDetails::values);
   }
 
-  /** Returns the settings that a topic overrides. */
-  public static Optional<Map<String, String>> topicOverrides(Admin admin, String topic)
-      throws InterruptedException {
-    return topicConfig(admin, topic)
-        .map(all ->
-            all.entries().stream()
-                .filter(it -> it.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG))
-        .map(own -> values(new Config(own.toList())));
-  }
-
   private static Optional<Config> topicConfig(Admin admin, String topic)
       throws InterruptedException {
     var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);

@@ -17,9 +17,7 @@ import io.dure.cli.terminal.CommandWords;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.Progress;
 import io.dure.cli.terminal.TerminalOutput;
-import io.dure.config.TwoReplicas;
-import io.dure.text.TopicTexts;
-import java.util.ArrayList;
+import io.dure.rpc.ProposedChange;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -103,8 +101,7 @@ final class ReassignCommand implements Callable<Integer>, RequiredAccess.Known {
           factor.isPresent()
               ? plan(admin, factor.get())
               : Map.of(Topics.partitions(topic, index.stream().toList()).getFirst(), brokers);
-      requireChoiceOfTwo(admin, topic, plan);
-      if (!consequences.confirm(cluster, losses(admin, topic, plan))) {
+      if (!consequences.review(cluster, resizing(topic, plan))) {
         return 0;
       }
       var request = new HashMap<TopicPartition, Optional<NewPartitionReassignment>>();
@@ -144,47 +141,16 @@ final class ReassignCommand implements Callable<Integer>, RequiredAccess.Known {
     }
   }
 
-  /** Anticipates the controller, because Kafka's request has no option to validate only. */
-  private void requireChoiceOfTwo(
-      Admin admin, TopicDescription topic, Map<TopicPartition, List<Integer>> plan)
-      throws InterruptedException {
-    boolean becomesTwo =
-        plan.entrySet().stream()
-            .anyMatch(it ->
-                it.getValue().size() == 2 && replicas(topic, it.getKey().partition()).size() != 2);
-    if (becomesTwo
-        && consequences.isDryRun()
-        && OptionalDetails.topicOverrides(admin, name)
-            .filter(it -> TwoReplicas.needsThird(2, it))
-            .isPresent()) {
-      throw new CommandException(TopicTexts.twoReplicas(name));
-    }
-  }
-
-  private List<String> losses(
-      Admin admin, TopicDescription topic, Map<TopicPartition, List<Integer>> plan)
-      throws InterruptedException {
-    Map<TopicPartition, PartitionReassignment> moves =
-        OptionalDetails.await(admin.listPartitionReassignments(plan.keySet()).reassignments())
-            .orElse(Map.of());
-    long removed = 0;
-    for (var it : plan.entrySet()) {
-      PartitionReassignment move = moves.get(it.getKey());
-      int adding = move == null ? 0 : move.addingReplicas().size();
-      int current = replicas(topic, it.getKey().partition()).size() - adding;
-      removed += Math.max(0, current - it.getValue().size());
-    }
-    var losses = new ArrayList<String>();
-    if (removed > 0) {
-      losses.add(
-          "this deletes %s of %s, which then tolerates fewer broker failures"
-              .formatted(Plural.count(removed, "replica"), name));
-      if (plan.values().stream().anyMatch(it -> it.size() == 2)) {
-        losses.add(
-            "while one of two replicas is offline, writes are on one disk with min.insync.replicas=1, and are otherwise rejected");
+  /** A move that keeps the number of replicas has no lasting consequences. */
+  private List<ProposedChange> resizing(
+      TopicDescription topic, Map<TopicPartition, List<Integer>> plan) {
+    var counts = new HashMap<Integer, Integer>();
+    plan.forEach((partition, to) -> {
+      if (to.size() != replicas(topic, partition.partition()).size()) {
+        counts.put(partition.partition(), to.size());
       }
-    }
-    return losses;
+    });
+    return counts.isEmpty() ? List.of() : List.of(new ProposedChange.ReassignTopic(name, counts));
   }
 
   /** Plans the partitions that have another number of replicas or are being moved. */

@@ -50,6 +50,7 @@ record PreviewApi(ClusterReader reader, TopicActions topics, AclApi acls) {
               new ProposedChange.AddPartitions(
                   query.required("topic"), (int) query.requiredNumber("to", Integer.MAX_VALUE)));
       case "topic/truncate" -> List.of(topics.truncationChange(query));
+      case "topic/reassign" -> List.of(topics.reassignmentChange(query));
       case "group/delete" ->
           List.of(new ProposedChange.DeleteGroup(query.required("group"), List.of()));
       case "security/acls/add" ->

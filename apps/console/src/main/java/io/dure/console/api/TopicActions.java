@@ -254,10 +254,14 @@ record TopicActions(NodeView nodeView, ClusterReader reader, TopicStatistics sta
     return Response.of(new Summary(loss.stored(), loss.deleted()));
   }
 
-  /** Moves {@code partition} to the brokers in {@code to}. */
-  Response reassign(Query query, ClusterClient client) {
+  ProposedChange reassignmentChange(Query query) {
     TopicImage topic = TopicApi.topic(nodeView, query);
+    ReassignablePartition target = target(topic, query);
+    return new ProposedChange.ReassignTopic(
+        topic.name(), Map.of(target.partitionIndex(), target.replicas().size()));
+  }
 
+  private static ReassignablePartition target(TopicImage topic, Query query) {
     int index = (int) query.requiredNumber("partition", topic.partitions().size() - 1L);
     var target =
         new ReassignablePartition().setPartitionIndex(index).setReplicas(new ArrayList<>());
@@ -268,13 +272,20 @@ record TopicActions(NodeView nodeView, ClusterReader reader, TopicStatistics sta
       }
       target.replicas().add(Integer.parseInt(id.strip()));
     }
+    return target;
+  }
+
+  /** Moves {@code partition} to the brokers in {@code to}. */
+  Response reassign(Query query, ClusterClient client) {
+    TopicImage topic = TopicApi.topic(nodeView, query);
+    ReassignablePartition target = target(topic, query);
     var request = new AlterPartitionReassignmentsRequestData().setTimeoutMs(CHANGE_TIMEOUT_MS);
     request
         .topics()
         .add(new ReassignableTopic().setName(topic.name()).setPartitions(List.of(target)));
     AlterPartitionReassignmentsResponseData response =
         client.send(nodeView.self(), request, 0, RESPONSE_TIMEOUT_MS);
-    String name = topic.name() + "-" + index;
+    String name = topic.name() + "-" + target.partitionIndex();
     check(response.errorCode(), response.errorMessage(), name);
     var result = response.responses().getFirst().partitions().getFirst();
     check(result.errorCode(), result.errorMessage(), name);

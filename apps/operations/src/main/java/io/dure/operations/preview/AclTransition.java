@@ -25,17 +25,25 @@ record AclTransition(AclSet before, AclSet after, Authorizer rules) {
     return isAllowed.test(before) && !isAllowed.test(after);
   }
 
-  /** Returns the ACL that afterward decides on the operation and the resource of this one. */
+  /**
+   * Returns the ACL that afterward decides on the operation and the resource of this one. No ACL
+   * denies a super user anything, but one that allows it remains worth naming.
+   */
   Optional<Acl> decidingAfter(Acl acl) {
-    return AclQuery.of(acl).decide(after, rules) instanceof Decision.ByAcl(Acl other)
+    Authorizer applied = after.contains(acl) ? rules : ordinary();
+    return AclQuery.of(acl).decide(after, applied) instanceof Decision.ByAcl(Acl other)
         ? Optional.of(other)
         : Optional.empty();
   }
 
   /** Returns whether the ACL's resource starts or ceases to be open to all users. */
   boolean changesOpenness(Acl acl) {
-    var ordinary = new Authorizer(Set.of(), rules.allowsWithoutAcl());
-    return AclQuery.of(acl).decide(before, ordinary).equals(OPEN)
-        != AclQuery.of(acl).decide(after, ordinary).equals(OPEN);
+    return AclQuery.of(acl).decide(before, ordinary()).equals(OPEN)
+        != AclQuery.of(acl).decide(after, ordinary()).equals(OPEN);
+  }
+
+  /** Returns the rules for a user that is not a super user. */
+  private Authorizer ordinary() {
+    return new Authorizer(Set.of(), rules.allowsWithoutAcl());
   }
 }

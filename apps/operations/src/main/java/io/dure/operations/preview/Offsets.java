@@ -21,7 +21,8 @@ record Offsets(Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends)
         .values()
         .forEach(it -> partitions.addAll(TopicStatistics.partitions(it)));
     Map<TopicPartition, Long> ends = usage.offsets(partitions, ClusterReader.LATEST);
-    List<TopicPartition> written = ends.keySet().stream().filter(it -> ends.get(it) > 0).toList();
+    List<TopicPartition> written =
+        ends.keySet().stream().filter(it -> ends.getOrDefault(it, 0L) > 0).toList();
     Map<TopicPartition, Long> starts =
         new HashMap<>(usage.offsets(written, ClusterReader.EARLIEST));
     ends.forEach((partition, end) -> {

@@ -39,6 +39,7 @@ public record Previewer(NodeView node, ClusterClient client, Startup startup) {
         case ProposedChange.DeleteTopic it -> topics.delete(i, it);
         case ProposedChange.AddPartitions it -> topics.addPartitions(i, it);
         case ProposedChange.TruncateTopic it -> topics.truncate(i, it);
+        case ProposedChange.ReassignTopic it -> topics.reassign(i, it);
         case ProposedChange.ConfigureTopic it -> topics.configure(i, it);
         case ProposedChange.ConfigureBrokers it -> topics.configureBrokers(i, it);
         case ProposedChange.ConfigureGroup it -> groups.configure(i, it);

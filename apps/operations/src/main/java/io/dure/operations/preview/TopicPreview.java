@@ -2,6 +2,7 @@ package io.dure.operations.preview;
 
 import static io.dure.doctor.ConsequenceCode.BLOCKS_DEAD_LETTERS;
 import static io.dure.doctor.ConsequenceCode.DELETES_RECORDS;
+import static io.dure.doctor.ConsequenceCode.DELETES_REPLICAS;
 import static io.dure.doctor.ConsequenceCode.ERASES;
 import static io.dure.doctor.ConsequenceCode.ERASES_IF_FULL;
 import static io.dure.doctor.ConsequenceCode.ERASES_INTERNAL;
@@ -16,17 +17,20 @@ import static io.dure.doctor.ConsequenceCode.REPLACES_DELETED;
 import static io.dure.doctor.ConsequenceCode.SHORTER_BACKUP_RETENTION;
 import static io.dure.doctor.ConsequenceCode.SHORTER_RESTORE_WINDOW;
 import static io.dure.doctor.ConsequenceCode.TRUNCATES;
+import static io.dure.doctor.ConsequenceCode.TWO_REPLICAS;
 import static io.dure.doctor.ConsequenceCode.UNEXAMINED;
 
 import io.dure.admin.ChangeRisks;
 import io.dure.admin.RetentionChange;
 import io.dure.config.ShareGroupKeys;
 import io.dure.config.TopicKeys;
+import io.dure.config.TwoReplicas;
 import io.dure.controller.topic.TopicDeletions;
 import io.dure.doctor.ConsequenceCode;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.ConfigsImage;
+import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicOwner;
 import io.dure.metadata.TopicSettings;
@@ -41,6 +45,7 @@ import io.dure.rpc.ProposedChange;
 import io.dure.rpc.TeamReport;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
+import io.dure.text.TopicTexts;
 import io.dure.text.Units;
 import java.util.ArrayList;
 import java.util.List;
@@ -212,8 +217,9 @@ final class TopicPreview {
     if (revealsSettings(topic)
         && !scenario.settings(scenario.before, topic, scenario.self).allowsTruncation()) {
       String reason =
-          "Topic '%s' cannot be truncated, because its cleanup.policy does not include delete.";
-      scenario.add(change, REJECTED, "reason", reason.formatted(topic.name()));
+          "Topic '%s' cannot be truncated, because its cleanup.policy does not include delete."
+              .formatted(topic.name());
+      scenario.add(change, REJECTED, "reason", reason);
       return;
     }
     pending.add(
@@ -231,6 +237,33 @@ final class TopicPreview {
     if (records > 0) {
       scenario.add(change, TRUNCATES, "topic", topic.name(), "records", records);
       readers.addUnread(change, topic, offsets, end, true);
+    }
+  }
+
+  void reassign(int change, ProposedChange.ReassignTopic reassignment) {
+    scenario.require(change, Item.onCluster(AclOperation.ALTER));
+    TopicImage topic = find(change, reassignment.topic()).orElse(null);
+    if (topic == null) {
+      return;
+    }
+    long removed = 0;
+    boolean becomesTwo = false;
+    for (PartitionImage partition : topic.partitions()) {
+      int before = partition.replicas().size();
+      int after = reassignment.replicas().getOrDefault(partition.id().index(), before);
+      removed += Math.max(0, before - after);
+      becomesTwo |= after == 2 && before != 2;
+    }
+    boolean learnsOutcome =
+        scenario.sender.mayOnCluster(AclOperation.ALTER)
+            || scenario.sender.may(Item.onTopic(AclOperation.DESCRIBE_CONFIGS, topic.name()));
+    if (becomesTwo && learnsOutcome && TwoReplicas.needsThird(2, topic.configs())) {
+      scenario.add(change, REJECTED, "reason", TopicTexts.twoReplicas(topic.name()));
+    } else if (removed > 0) {
+      scenario.add(change, DELETES_REPLICAS, "topic", topic.name(), "count", removed);
+      if (becomesTwo) {
+        scenario.add(change, TWO_REPLICAS);
+      }
     }
   }
 

@@ -18,6 +18,7 @@ import io.dure.rpc.ProposedChange.DeleteGroup;
 import io.dure.rpc.ProposedChange.DeleteSchema;
 import io.dure.rpc.ProposedChange.DeleteTopic;
 import io.dure.rpc.ProposedChange.DeleteUser;
+import io.dure.rpc.ProposedChange.ReassignTopic;
 import io.dure.rpc.ProposedChange.RemoveAcl;
 import io.dure.rpc.ProposedChange.ReplacePassword;
 import io.dure.rpc.ProposedChange.TruncateTopic;
@@ -117,6 +118,12 @@ class PreviewsIT {
               "topic/truncate&topic=a.read&to=latest",
               "topic a.read: deletes 3 records permanently",
               UNREAD),
+          row(
+              ReassignTopic.class,
+              "topic reassign a.read --partition 0 --to 1,2 --dry-run",
+              List.of(),
+              "topic/reassign&topic=a.read&partition=0&to=1,2",
+              "With two replicas, topic a.read would reject writes"),
           row(
               ConfigureGroup.class,
               "queue create a.mail --no-dead-letters --dry-run",
