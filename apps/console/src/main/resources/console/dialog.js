@@ -61,7 +61,7 @@ export function warnOnPage(text) {
 }
 
 /** Returns the values of a form. Text is trimmed, except a confirmation, because an existing name may have such spaces. */
-function valuesOf(form) {
+export function valuesOf(form) {
   const data = new FormData(form);
   for (const {type, name, value} of form.querySelectorAll('input'))
     if (type === 'text' && name !== 'confirm' && data.has(name)) data.set(name, value.trim());

@@ -190,7 +190,7 @@ function clientTable(writers, readers) {
   ];
   const rows = [
     ...writers.producers.map(writer => row(writer, t('tm_writes'), writer.lastWriteMs)),
-    ...readers.clients.map(({key, uses}) => row(key, t('tm_reads'), uses.find(use => use.kind === 'READ').lastMs)),
+    ...readers.consumers.map(reader => row(reader, t('tm_reads'), reader.lastReadMs)),
   ];
   const isPartial = [writers, readers].some(list => list.truncated || list.missingBrokers.length > 0);
   return [

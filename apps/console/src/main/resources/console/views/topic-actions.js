@@ -1,7 +1,7 @@
 // The dialogs that create, extend, truncate, reassign and delete a topic.
 
 import {h, count, fill} from '../dom.js';
-import {actionDialog, confirmationField, option, withName} from '../dialog.js';
+import {actionDialog, confirmationField, option, valuesOf, withName} from '../dialog.js';
 import {get, inTurn, post} from '../net.js';
 import {t, addWords} from '../words.js';
 import {consequences, previewOf} from './consequences.js';
@@ -86,8 +86,8 @@ export function createTopic(done) {
   // The form can be submitted while this is loading, because creating a topic destroys nothing.
   const notices = h('div', {class: 'preview', 'aria-live': 'polite'});
   const preview = inTurn(async () => {
-    const topic = form.elements.topic.value.trim();
-    fill(notices, topic && (await previewOf('topics', {topic}).catch(() => null))?.elements);
+    const asked = values(valuesOf(form));
+    fill(notices, asked.topic && (await previewOf('topics', asked).catch(() => null))?.elements);
   });
   const {form} = actionDialog({
     title: t('create'),
@@ -101,7 +101,6 @@ export function createTopic(done) {
           required: true,
           maxlength: 249,
           pattern: TOPIC_NAME,
-          oninput: preview,
           autocomplete: 'off',
           autocapitalize: 'off',
         }),
@@ -159,6 +158,7 @@ export function createTopic(done) {
       done(t('created', created) + (created.notice ? ' ' + t('ta_third') : ''));
     },
   });
+  form.addEventListener('input', preview);
 }
 
 export function deleteTopic(topic) {

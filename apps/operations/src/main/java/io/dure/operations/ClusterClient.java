@@ -56,9 +56,18 @@ public interface ClusterClient {
   /** Changes the settings of one resource, and throws {@link Rejected} on an error. */
   default void alterConfigs(
       NodeId node, ConfigResource.Type type, String name, List<AlterableConfig> changes) {
+    alterConfigs(node, type, name, changes, false);
+  }
+
+  default void alterConfigs(
+      NodeId node,
+      ConfigResource.Type type,
+      String name,
+      List<AlterableConfig> changes,
+      boolean validateOnly) {
     var resource = new AlterConfigsResource().setResourceType(type.id()).setResourceName(name);
     resource.configs().addAll(changes);
-    var request = new IncrementalAlterConfigsRequestData();
+    var request = new IncrementalAlterConfigsRequestData().setValidateOnly(validateOnly);
     request.resources().add(resource);
     IncrementalAlterConfigsResponseData response = send(node, request, 1, RESPONSE_TIMEOUT_MS);
     var result = response.responses().getFirst();

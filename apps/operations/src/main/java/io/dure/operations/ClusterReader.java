@@ -65,6 +65,11 @@ public final class ClusterReader {
     this.client = client;
   }
 
+  /** Returns the client for other requests that change nothing. */
+  public ClusterClient client() {
+    return client;
+  }
+
   public RegistryClient registry() {
     return client.registry();
   }

@@ -9,6 +9,7 @@ import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.rpc.OwnedTeam;
 import io.dure.rpc.PasswordAdminRequest.DescribePassword;
 import io.dure.text.Json;
 import io.dure.text.ShellWord;
@@ -106,7 +107,11 @@ public final class UserCommand {
     public Integer call() throws Exception {
       try (Admin admin = cluster.connection().admin()) {
         Optional<List<String>> mechanisms = new ScramUsers(admin).find(name);
-        Optional<AclView> rules = AclView.find(admin);
+        Optional<OwnedTeam> owned = TeamCommand.client(cluster).owned(List.of());
+        Optional<AclView> rules = AclView.find(owned, admin);
+        owned.ifPresent(it ->
+            TerminalOutput.standardError()
+                .line("permissions outside team " + it.team().name() + " are hidden"));
         AclView own = rules.orElse(AclView.EMPTY).forPrincipal(AclSyntax.USER_TYPE + name);
         if (mechanisms.isEmpty() && own.rules().isEmpty()) {
           throw new CommandException(noSuchUser(name));

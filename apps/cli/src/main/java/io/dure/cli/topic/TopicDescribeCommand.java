@@ -5,6 +5,7 @@ import static io.dure.text.Json.object;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterView;
 import io.dure.cli.client.OptionalDetails;
+import io.dure.cli.client.OwnPermissions;
 import io.dure.cli.client.PartitionStats;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.RestoringTopics;
@@ -18,6 +19,7 @@ import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.config.TopicKeys;
 import io.dure.model.TierUsage;
 import io.dure.rpc.BackupAdminRequest.DescribeTiers;
+import io.dure.rpc.CheckPermissions.Item;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.text.Json;
@@ -30,8 +32,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
@@ -99,10 +103,25 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
           topic -> topic.partitions().forEach(p -> rows.add(asRow(p, topic.statsOf(p)))));
       output.table(COLUMNS, rows);
       sorted.forEach(topic -> printSummary(topic, output));
+      if (mayMissGroups()) {
+        TerminalOutput.standardError()
+            .line("groups that you may not describe are hidden; topic consumers lists the readers");
+      }
       return 0;
     } finally {
       // Do not wait for requests to unresponsive brokers.
       admin.close(Duration.ZERO);
+    }
+  }
+
+  private boolean mayMissGroups() throws InterruptedException {
+    try {
+      return cluster.settings().loginName().isPresent()
+          && !OwnPermissions.missing(cluster, List.of(Item.onCluster(AclOperation.DESCRIBE)))
+              .orElse(Set.of())
+              .isEmpty();
+    } catch (ExecutionException _) {
+      return true;
     }
   }
 

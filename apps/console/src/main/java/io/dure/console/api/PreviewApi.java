@@ -8,6 +8,7 @@ import io.dure.http.Response;
 import io.dure.operations.ClusterReader;
 import io.dure.rpc.Consequence;
 import io.dure.rpc.ProposedChange;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
@@ -29,8 +30,14 @@ record PreviewApi(ClusterReader reader, TopicActions topics, AclApi acls) {
       }
     }
     record Result(int total, List<Row> consequences) {}
+    List<Consequence> found = new ArrayList<>(reader.preview(changes(query)));
+    if (found.stream().noneMatch(it -> it.kind() == Consequence.Kind.OBSTACLE)) {
+      topics
+          .rejection(query.required("action"), query)
+          .ifPresent(it -> found.add(ConsequenceCode.REJECTED.of(0, "reason", it)));
+    }
     List<Row> all =
-        reader.preview(changes(query)).stream()
+        found.stream()
             .sorted(Comparator.comparing(Consequence::kind))
             .map(Row::new)
             .distinct()

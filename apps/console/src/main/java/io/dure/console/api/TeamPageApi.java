@@ -14,8 +14,10 @@ import io.dure.rpc.ClientAdminRequest.ListClients;
 import io.dure.rpc.ClientAdminRequest.Order;
 import io.dure.rpc.ClientAdminRequest.Scope;
 import io.dure.rpc.ClientAdminRequest.Selection;
+import io.dure.rpc.ClientStatus;
 import io.dure.rpc.TeamReport;
 import io.dure.text.JsonWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -68,8 +70,20 @@ record TeamPageApi(NodeView nodeView, ClusterReader reader, UserPermissions perm
   /** Returns the clients that have read a topic. */
   Response consumers(Query query) {
     String topic = TopicApi.topic(nodeView, query).name();
-    return Response.of(
+    record Row(String principal, String clientId, String host, long bytes, long lastReadMs) {}
+    record Result(List<Row> consumers, boolean truncated, List<Integer> missingBrokers) {}
+    ListClients.Response found =
         reader.clients(
-            new ListClients(Selection.ALL, Scope.ALL, Optional.of(topic), true, Order.OUT)));
+            new ListClients(Selection.ALL, Scope.ALL, Optional.of(topic), true, Order.OUT));
+    List<Row> rows = new ArrayList<>();
+    for (ClientStatus client : found.clients()) {
+      ClientStatus.Key key = client.key();
+      client.uses().stream()
+          .filter(it -> it.kind() == ClientStatus.Use.Kind.READ && it.name().equals(topic))
+          .map(it ->
+              new Row(key.principal(), key.clientId(), key.host(), it.bytes().total(), it.lastMs()))
+          .forEach(rows::add);
+    }
+    return Response.of(new Result(rows, found.truncated(), found.missingBrokers()));
   }
 }

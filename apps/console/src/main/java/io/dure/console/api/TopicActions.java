@@ -64,6 +64,10 @@ record TopicActions(NodeView nodeView, ClusterReader reader, TopicStatistics sta
 
   /** Creates a topic. Settings are sent as {@code set.NAME=VALUE}. */
   Response create(Query query, ClusterClient client) {
+    return create(query, client, false);
+  }
+
+  private Response create(Query query, ClusterClient client, boolean validateOnly) {
     var topic =
         new CreatableTopic()
             .setName(query.required("topic"))
@@ -79,7 +83,7 @@ record TopicActions(NodeView nodeView, ClusterReader reader, TopicStatistics sta
           }
         });
     var request = new CreateTopicsRequestData().setTimeoutMs(CHANGE_TIMEOUT_MS);
-    request.topics().add(topic);
+    request.setValidateOnly(validateOnly).topics().add(topic);
     CreateTopicsResponseData response =
         client.send(nodeView.self(), request, 7, RESPONSE_TIMEOUT_MS);
     var result = response.topics().iterator().next();
@@ -90,6 +94,21 @@ record TopicActions(NodeView nodeView, ClusterReader reader, TopicStatistics sta
         notice.isEmpty()
             ? Map.of("topic", topic.name())
             : Map.of("topic", topic.name(), "notice", notice));
+  }
+
+  /** Returns why an action would be rejected, if its Kafka request can be validated alone. */
+  Optional<String> rejection(String action, Query query) {
+    try {
+      switch (action) {
+        case "topics" -> create(query, reader.client(), true);
+        case "topic/settings" -> configure(query, reader.client(), true);
+        case "topic/partitions" -> addPartitions(query, reader.client(), true);
+        default -> {}
+      }
+      return Optional.empty();
+    } catch (Rejected | Query.InvalidQueryException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
   }
 
   /** Deletes a topic. {@code confirm} must equal the topic name. */
@@ -133,6 +152,10 @@ record TopicActions(NodeView nodeView, ClusterReader reader, TopicStatistics sta
 
   /** Sets {@code key} to {@code value}, or removes its override with {@code unset=true}. */
   Response configure(Query query, ClusterClient client) {
+    return configure(query, client, false);
+  }
+
+  private Response configure(Query query, ClusterClient client, boolean validateOnly) {
     TopicImage topic = TopicApi.topic(nodeView, query);
     String key = query.required("key");
     boolean unset = query.flag("unset");
@@ -141,7 +164,8 @@ record TopicActions(NodeView nodeView, ClusterReader reader, TopicStatistics sta
             .setName(key)
             .setValue(unset ? null : parse(key, query.required("value")))
             .setConfigOperation(unset ? DELETE : SET);
-    client.alterConfigs(nodeView.self(), ConfigResource.Type.TOPIC, topic.name(), List.of(config));
+    client.alterConfigs(
+        nodeView.self(), ConfigResource.Type.TOPIC, topic.name(), List.of(config), validateOnly);
     return Response.of(Map.of("topic", topic.name()));
   }
 
@@ -182,6 +206,10 @@ record TopicActions(NodeView nodeView, ClusterReader reader, TopicStatistics sta
 
   /** Increases the number of partitions to {@code to}. */
   Response addPartitions(Query query, ClusterClient client) {
+    return addPartitions(query, client, false);
+  }
+
+  private Response addPartitions(Query query, ClusterClient client, boolean validateOnly) {
     TopicImage topic = TopicApi.topic(nodeView, query);
     int current = topic.partitions().size();
     int count = (int) query.number("to", 0, 1, MAX_PARTITIONS);
@@ -191,7 +219,7 @@ record TopicActions(NodeView nodeView, ClusterReader reader, TopicStatistics sta
     }
     var added = new CreatePartitionsTopic().setName(topic.name()).setCount(count);
     var request = new CreatePartitionsRequestData().setTimeoutMs(CHANGE_TIMEOUT_MS);
-    request.topics().add(added.setAssignments(null));
+    request.setValidateOnly(validateOnly).topics().add(added.setAssignments(null));
     CreatePartitionsResponseData response =
         client.send(nodeView.self(), request, 3, RESPONSE_TIMEOUT_MS);
     var result = response.results().getFirst();

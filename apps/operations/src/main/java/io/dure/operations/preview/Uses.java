@@ -30,9 +30,11 @@ import io.dure.security.ClientPermissions;
 import io.dure.security.PermissionType;
 import io.dure.security.ResourceType;
 import io.dure.text.Units;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +73,12 @@ final class Uses {
   void ofPassword(int change, String user) {
     String principal = Team.USER_TYPE + user;
     List<ClientStatus> recent = recentClients(principal);
-    for (ClientStatus it : recent.stream().limit(MAX_NAMED).toList()) {
+    // A client has a row for each version of its software.
+    Set<List<String>> named = new HashSet<>();
+    for (ClientStatus it : recent) {
+      if (named.size() == MAX_NAMED || !named.add(List.of(it.key().clientId(), it.key().host()))) {
+        continue;
+      }
       long agoMs = it.connections() > 0 ? 0 : usage.wallMs() - it.lastSeenMs();
       scenario.add(change, PASSWORD_IN_USE, facts(it, "", agoMs).toArray());
     }

@@ -5,6 +5,7 @@ import io.dure.codec.Tag;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.security.Acl;
+import io.dure.security.PermissionType;
 import io.dure.text.ProgramName;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -32,19 +33,37 @@ public sealed interface TeamChange {
       this(expected, definition, false);
     }
 
-    /** Returns why a new team cannot be created: its members would read a former team's topics. */
+    /**
+     * Returns why a new team cannot be created: its members would read a former team's topics, or
+     * those with whom that team has shared its topics would read the new ones.
+     */
     public Optional<String> formerTeamRejection(ClusterImage image) {
-      boolean isGuarded = !adopts && image.teams().team(team()).isEmpty();
-      long count =
-          isGuarded
-              ? image.topicsOf(definition).stream()
-                  .filter(it -> image.teams().hadFormerTeam(it.name()))
-                  .count()
-              : 0;
+      TeamsImage teams = image.teams();
+      if (adopts || teams.team(team()).isPresent()) {
+        return Optional.empty();
+      }
+      long topics =
+          image.topicsOf(definition).stream().filter(it -> teams.hadFormerTeam(it.name())).count();
+      List<Acl> acls = new ArrayList<>();
+      image
+          .acls()
+          .forEach(it -> {
+            if (it.permission() == PermissionType.ALLOW
+                && definition.owns(it.resource())
+                && teams.hadFormerTeam(it.resource().name())) {
+              acls.add(it);
+            }
+          });
+      if (topics == 0 && acls.isEmpty()) {
+        return Optional.empty();
+      }
+      String left =
+          topics > 0
+              ? topics + " topic(s)"
+              : "%d ACL(s), such as %s,".formatted(acls.size(), acls.getFirst().text());
       return Optional.of(
-              "A former team has left %d topic(s) under the prefix '%s'. Delete them, or hand them over with: %s team create %s --prefix %2$s --adopt"
-                  .formatted(count, definition.prefix(), ProgramName.DURE, team()))
-          .filter(_ -> count > 0);
+          "A former team has left %s under the prefix '%s'. Delete them, or hand everything over with: %s team create %s --prefix %2$s --adopt"
+              .formatted(left, definition.prefix(), ProgramName.DURE, team()));
     }
 
     @Override

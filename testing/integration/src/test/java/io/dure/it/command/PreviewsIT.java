@@ -46,7 +46,7 @@ class PreviewsIT {
         a.app: {write: a.read}
       acls: []
       ---
-      team: {name: web, storage: 1GiB}
+      team: {name: web, storage: 1GiB, require: [retention.ms<=14d]}
       topics: {web.x: {partitions: 1}}
       """;
 
@@ -98,6 +98,12 @@ class PreviewsIT {
               "topic/settings&topic=a.read&key=retention.ms&value=1",
               "retention will delete up to about 3 of 3 records",
               UNREAD),
+          row(
+              ConfigureTopic.class,
+              "config set topic web.x retention.ms=20d --dry-run",
+              List.of("web.x: {partitions: 1", "web.x: {partitions: 1, retention.ms: 20d"),
+              "topic/settings&topic=web.x&key=retention.ms&value=20d",
+              "requires retention.ms"),
           row(
               ConfigureBrokers.class,
               "config set broker all log.retention.ms=1 --dry-run",
@@ -238,6 +244,10 @@ class PreviewsIT {
       assertThat(cluster.page("guest", "api/preview?action=security/users/delete&user=a.app"))
           .contains("HIDDEN")
           .doesNotContain("dure-cli");
+
+      assertThat(cluster.page("admin", "api/preview?action=topics&topic=a.previewed"))
+          .doesNotContain("OBSTACLE");
+      assertThat(run(cluster, "admin", "topic list")).doesNotContain("a.previewed");
 
       for (Row row : ROWS) {
         List<String> outputs = new ArrayList<>();

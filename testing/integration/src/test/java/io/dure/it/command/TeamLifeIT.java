@@ -139,11 +139,15 @@ class TeamLifeIT {
         .doesNotContain("later");
 
     succeed("pay-ops", "topic delete pay.old");
+    succeed("pay-ops", "team share pay shop-ops --read pay.*");
+    assertThat(succeed("pay-ops", "user show pay-ops")).contains("authenticates with");
     assertThat(succeed("admin", "team delete pay --yes"))
         .contains("leaves 1 topic and 1 deleted topic behind");
     assertThat(reject("admin", "team create next --prefix pay."))
         .contains("A former team has left 1 topic");
     succeed("admin", "topic delete pay.events");
+    assertThat(reject("admin", "team create next --prefix pay.")).contains("ACL(s)", "shop-ops");
+    succeed("admin", "acl remove shop-ops --read pay.*");
     assertThat(succeed("admin", "team create next --prefix pay.")).contains("2 deleted topics");
     succeed("admin", "user create pay-next --team next --role owner --files DIR");
     assertThat(succeed("pay-next", "topic deleted")).doesNotContain("pay.");
