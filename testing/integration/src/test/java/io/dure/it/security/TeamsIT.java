@@ -59,7 +59,6 @@ class TeamsIT {
   }
 
   @Test
-  @Tag("check")
   void fullTeamWaitsWithoutLossWhileAnotherWrites(@TempDir Path directory) throws Exception {
     try (var cluster = SecureFork.start(3, directory)) {
       run(cluster, "admin", "team create web --storage " + LIMIT_BYTES + " --require replicas>=3");
