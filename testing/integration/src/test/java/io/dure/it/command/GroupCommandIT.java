@@ -40,7 +40,7 @@ class GroupCommandIT {
 
     assertThat(dure("", "group", "list", "-o", "json").out().strip())
         .isEqualTo(
-            "[{\"id\":\"billing\",\"state\":\"Empty\",\"type\":\"Classic\",\"members\":0,\"lag\":1,\"unmeasured\":0,\"deleted\":0}]");
+            "[{\"id\":\"billing\",\"state\":\"Empty\",\"type\":\"Classic\",\"members\":0,\"lag\":1,\"unmeasured\":0,\"hidden\":0,\"deleted\":0}]");
 
     DureProcess.Result reset =
         dure("", "group", "reset", "billing", "--topic", "orders", "--to", "earliest");

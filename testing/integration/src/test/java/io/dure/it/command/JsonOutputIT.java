@@ -50,7 +50,7 @@ class JsonOutputIT {
     assertJson(
         json("group describe g"),
         """
-        [{'id':'g','state':'Empty','type':'Classic','members':0,'lag':0,'unmeasured':0,'deleted':0,'timeLagMs':0,'partitions':[
+        [{'id':'g','state':'Empty','type':'Classic','members':0,'lag':0,'unmeasured':0,'hidden':0,'quotas':[],'deleted':0,'timeLagMs':0,'partitions':[
          {'topic':'t','partition':0,'committed':3,'end':3,'lag':0,'deleted':0,'member':null,'client':null,
           'host':null,'timeLagMs':0}],'diagnosis':{'kind':'NO_MEMBERS','partitions':[],'problem':null,
           'hasHistory':false},'streams':null}]
@@ -72,7 +72,7 @@ class JsonOutputIT {
     assertJson(
         json("queue describe q").replaceAll("\"oldestWaitingMs\":\\d+", "\"oldestWaitingMs\":0"),
         """
-        [{'id':'q','state':'Empty','members':0,%s,'deadLetterTopic':'dlq.q','problems':[],'workers':[],
+        [{'id':'q','state':'Empty','members':0,%s,'hidden':0,'quotas':[],'deadLetterTopic':'dlq.q','problems':[],'workers':[],
          'partitions':[{'topic':'t','partition':0,'start':1,'end':3,%s,'nextDueInMs':null,'holders':[]}]}]
         """
             .formatted(counts, counts));

@@ -42,11 +42,13 @@ class TeamsGuideIT {
       guide.follow("## 4. Find a flooding reader and a failing writer");
 
       guide.run("sed -i s/100GiB/1MiB/ teams/logs.yaml", "");
-      guide.awaitOutput("./dure plan teams", "the team stores ..., so its writes will be rejected");
+      guide.awaitOutput(
+          "./dure plan teams", "team logs stores ..., so its writes will be rejected");
       guide.run("./dure apply teams --allow-loss", "applied 1 change");
       guide.awaitOutput(asLogs + " -m full --timeout 5s", "error: ...");
       guide.follow("## 5. Help a team at its storage limit");
       guide.follow("## 6. Rotate a password");
+      guide.follow("## 7. Offboard a team");
       assertThat(guide.run("./dure plan teams --check", "")).isEqualTo("no changes\n");
     }
   }
