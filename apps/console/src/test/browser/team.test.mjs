@@ -31,6 +31,7 @@ export default async function ({page, startBroker, until, capture}) {
   await page.locator('.login [name=user]').fill('web-ops');
   await page.locator('.login [name=password]').fill('secret');
   await page.keyboard.press('Enter');
+  await shows('the topic list says that groups are hidden', 'Groups that you may not describe are hidden');
   await page.locator('#to-team').click();
   await shows('the page has the limits', /of 1\.0 GB/);
   await shows('the page lists the members', 'owner', page.locator('#team-members'));
@@ -43,6 +44,8 @@ export default async function ({page, startBroker, until, capture}) {
 
   await page.getByRole('link', {name: 'web.clicks'}).click();
   await shows('the description of a topic stays text', '<b>Clicks</b>');
+  await page.locator('.tabs').getByRole('link', {name: 'Groups'}).click();
+  await shows('the groups of a topic are not called complete', 'Groups that you may not describe are hidden');
   await page.locator('.menu summary').click();
   await page.locator('.menu button').last().click();
   await shows('the deletion names its consequences', 'deletes about 1 record', dialog);

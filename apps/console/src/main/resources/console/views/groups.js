@@ -17,20 +17,24 @@ const EVERY_MS = 3000;
 export function open(main, {argument, values, state}) {
   if (argument) return one(main, argument, state);
   const body = h('div', {class: 'card'}, t('loading'));
-  const {listing, beat} = list(body, 'groups', values);
+  const {listing, beat} = list(body, 'groups', values, state);
   main.append(h('div', {class: 'head'}, h('h1', {}, t('groups')), h('span', {class: 'grow'}), listing.filter), body);
   return {beat, turn: listing.turn};
 }
 
 /** The Groups tab of a topic. Lag and diagnosis cover only that topic. */
-export function groupsOf(body, topic, values) {
+export function groupsOf(body, topic, values, {state}) {
   const section = h('section', {class: 'card'}, t('loading'));
   body.append(section);
-  const {listing, beat} = list(section, `topics/${encodeURIComponent(topic)}/groups`, values, topic);
+  const {listing, beat} = list(section, `topics/${encodeURIComponent(topic)}/groups`, values, state, topic);
   return {beat, turn: listing.show};
 }
 
-function list(body, path, values, topic) {
+/** Says that groups may be missing, unless the user may list them all. */
+export const hiddenGroupsNote = state =>
+  state.pulse?.may.cluster === false && h('p', {class: 'soft'}, t('lag_hiddengroups'));
+
+function list(body, path, values, state, topic) {
   const listing = listState(path, values, () => load());
   const row = g => [
     [g.described ? h('a', {href: '#/groups/' + encodeURIComponent(g.id)}, g.id) : g.id, badgeOf(g)],
@@ -72,6 +76,7 @@ function list(body, path, values, topic) {
             t(topic ? 'notopicgroups' : listing.values().filter || page.total ? 'nogroupmatch' : 'nogroups'),
           ),
       pager(page, from => listing.set({from})),
+      hiddenGroupsNote(state),
     ],
   );
   return {listing, beat};

@@ -4,7 +4,7 @@ import {h, fill, count, bytes} from '../dom.js';
 import {warnOnPage} from '../dialog.js';
 import {expectOnPage, expectTopic, get, inTurn} from '../net.js';
 import {t, tn} from '../words.js';
-import {groupsOf} from './groups.js';
+import {groupsOf, hiddenGroupsNote} from './groups.js';
 import {listState, listTable, reloading} from './listing.js';
 import {deletedLink, openDeleted} from './deleted.js';
 import {messages} from './messages.js';
@@ -32,7 +32,7 @@ function list(main, {values, state}) {
     () => get('topics', listing.values()),
     page => [
       page.topics.length
-        ? topicTable(page.topics, listing)
+        ? [topicTable(page.topics, listing), hiddenGroupsNote(state)]
         : h(
             'p',
             {class: 'empty'},
@@ -182,7 +182,7 @@ function one(main, {argument, values, state, reopen}) {
       tabs,
       parts.map(each => h('a', {href: link(each), 'aria-current': each === part ? 'page' : null}, t(each))),
     );
-    shown ??= PARTS[part](body, name, values, {may: () => may, brokers: () => state.pulse.brokers, done});
+    shown ??= PARTS[part](body, name, values, {may: () => may, brokers: () => state.pulse.brokers, done, state});
   });
   learn();
 

@@ -46,7 +46,7 @@ public enum ConsequenceCode {
       "{topic} 토픽: 레코드 약 {records}개가 삭제됩니다. {window} 동안 복원할 수 있습니다."),
   REMOVES_RECORDS(
       LOSS,
-      "topic {topic}: deletes about {records} {records:record|records}, possibly for good",
+      "topic {topic}: deletes about {records} {records:record|records}, possibly permanently",
       "{topic} 토픽: 레코드 약 {records}개가 삭제되며, 복원하지 못할 수 있습니다."),
   ERASES(
       LOSS,

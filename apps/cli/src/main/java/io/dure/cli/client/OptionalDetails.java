@@ -62,14 +62,10 @@ public final class OptionalDetails {
   /** Returns the effective settings of a topic. */
   public static Optional<Map<String, String>> topicSettings(Admin admin, String topic)
       throws InterruptedException {
-    return topicConfig(admin, topic).map(OptionalDetails::values);
-  }
-
-  private static Optional<Config> topicConfig(Admin admin, String topic)
-      throws InterruptedException {
     var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
     return await(admin.describeConfigs(List.of(resource)).all())
-        .map(configs -> configs.get(resource));
+        .map(configs -> configs.get(resource))
+        .map(OptionalDetails::values);
   }
 
   /** Returns the settings that have a value. */
