@@ -36,6 +36,7 @@ import java.util.Optional;
  *   <li>A batch belongs to the former leadership if it arrives before this broker is appointed
  *       again, so it does not wait for the brokers that are waiting for it.
  *   <li>A mark leaves after the batches that arrived before it for an earlier epoch.
+ *   <li>A broker that leads again no longer forwards, but sets marks while its barrier has batches.
  * </ol>
  *
  * @param <B> the type of the batches
@@ -259,6 +260,11 @@ public final class WriteQueue<B> {
       handedOverEpoch = NONE;
     }
     return handedOverEpoch != NONE;
+  }
+
+  /** Returns whether another broker's {@link Ask} needs a mark. */
+  public boolean mayHoldEarlierBatches(long nowMs) {
+    return forwards(nowMs) || !barrier.isEmpty();
   }
 
   /** Returns whether no write is waiting. */

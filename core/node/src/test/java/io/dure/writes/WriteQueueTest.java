@@ -199,6 +199,23 @@ class WriteQueueTest {
   }
 
   @Test
+  void brokerThatLeadsAgainSetsMarksWhileEarlierBatchesWait() {
+    add("a1", true);
+    in(leading(1));
+    add("b1", true);
+    in(leading(1));
+    queue.onHandover(1, nowMs);
+    answer(true);
+
+    assertThat(in(leading(3))).containsExactly("ask [2]", "a1");
+    assertThat(queue.forwards(nowMs)).isFalse();
+    assertThat(queue.mayHoldEarlierBatches(nowMs)).isTrue();
+    answer(false);
+    assertThat(in(leading(3))).containsExactly("b1");
+    assertThat(queue.mayHoldEarlierBatches(nowMs)).isFalse();
+  }
+
+  @Test
   void markWaitsOnlyForTheBatchesOfEarlierEpochs() {
     add("a1", true);
     in(leading(2));

@@ -7,6 +7,7 @@ import io.dure.sim.balance.DiskSimulation;
 import io.dure.sim.balance.ManyMovesSimulation;
 import io.dure.sim.balance.MoveSimulation;
 import io.dure.sim.balance.TrafficSimulation;
+import io.dure.sim.balance.WriteQueueSimulation;
 import io.dure.sim.combined.CombinedSimulation;
 import io.dure.sim.combined.SchemasWorld;
 import io.dure.sim.compaction.CompactionSimulation;
@@ -50,6 +51,7 @@ public record Level(String name, int weight, int patchSeeds, List<Simulation> si
               Simulation.of("traffic", TrafficSimulation::run),
               Simulation.of("moves", MoveSimulation::run),
               Simulation.of("many-moves", ManyMovesSimulation::run)),
+          of("writes", 1, Simulation.of("writes", WriteQueueSimulation::run)),
           of("queues", 2, new QueueSimulation()),
           of("registry", 1, Simulation.of("registry", RegistrySimulation::run)),
           of("mirror", 2, new MirrorSimulation()),

@@ -141,7 +141,7 @@ final class LoopWrites {
   void onAwait(AwaitForwarded request, Consumer<AwaitForwarded.Response> respond) {
     PartitionId partition = request.partition();
     Host host = queues.get(partition);
-    if (host == null || !host.queue.forwards(nowMs())) {
+    if (host == null || !host.queue.mayHoldEarlierBatches(nowMs())) {
       respond.accept(new AwaitForwarded.Response(false));
       return;
     }

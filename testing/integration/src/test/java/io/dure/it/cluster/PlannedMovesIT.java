@@ -443,13 +443,23 @@ class PlannedMovesIT {
       assertThat(IntStream.range(0, sent.get()).filter(it -> !distinct.contains(it)))
           .as("lost in %s", topic)
           .isEmpty();
+      assertThat(stored.size() - distinct.size()).as("repeated in %s", topic).isZero();
       Map<Integer, Integer> latest = new HashMap<>();
       assertThat(
               stored.stream()
                   .filter(
                       it -> it <= Objects.requireNonNullElse(latest.put(it % PARTITIONS, it), -1)))
-          .as("repeated or out of order in %s", topic)
+          .as("out of order in %s, after %s retries", topic, retries())
           .isEmpty();
+    }
+
+    /** A retry means that a broker has failed a request, whereas a batch can also be overtaken. */
+    private List<Object> retries() {
+      return producer.metrics().values().stream()
+          .filter(it -> it.metricName().name().equals("record-retry-total"))
+          .filter(it -> it.metricName().group().equals("producer-metrics"))
+          .map(it -> it.metricValue())
+          .toList();
     }
 
     @Override

@@ -31,6 +31,16 @@ class BalanceSimulationTest {
     assertThatCode(() -> MoveSimulation.run(seed, Trace.DISCARD)).doesNotThrowAnyException();
   }
 
+  @Test
+  @Tag("seeds")
+  void batchesKeepTheirOrderWhileTheLeaderMovesRepeatedly() {
+    Seeds.fromProperties(SOAK_SEEDS)
+        .forEach(seed ->
+            assertThatCode(() -> Level.check("writes", seed))
+                .as("./dev sim --level writes --seed %d", seed)
+                .doesNotThrowAnyException());
+  }
+
   @ParameterizedTest
   @Tag("soak")
   @ValueSource(longs = {0, 1, 2})
