@@ -94,9 +94,10 @@ readonly COMMON_FLAGS=(-XX:+UseCompactObjectHeaders -XX:-UsePerfData --enable-na
 # training run used, nor generates a class for each field that io.dure.codec reads by reflection.
 # FreqInlineSize=100 halves the compiler's work, and makes a warm event loop 2 to 5 % slower. The two other limits
 # of inlining save a further 30 % at no measurable cost. The Tier3Delay flags keep methods in faster, unprofiled code
-# while the optimizing compiler has a backlog.
+# while the optimizing compiler has a backlog. G1 collects objects of half a region apart from the others, and at a higher
+# cost; with regions of 4 MiB, a request of 1 MiB is not one of them.
 readonly BROKER_FLAGS=("${COMMON_FLAGS[@]}" -Xss512k -XX:FreqInlineSize=100 -XX:MaxTenuringThreshold=1
-  -XX:MaxInlineLevel=9 -XX:InlineSmallCode=500 -XX:Tier3DelayOn=1 -XX:Tier3DelayOff=0
+  -XX:G1HeapRegionSize=4m -XX:MaxInlineLevel=9 -XX:InlineSmallCode=500 -XX:Tier3DelayOn=1 -XX:Tier3DelayOff=0
   -XX:+ExitOnOutOfMemoryError -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -Djdk.reflect.useNativeAccessorOnly=true)
 # A command takes about 250 ms, a tenth of which would be spent faulting in small pages. It is also too short to
 # benefit from compiling the methods that were hot in the training run.

@@ -98,6 +98,10 @@ final class Cluster implements AutoCloseable {
     withEnvironment(List.of("LD_PRELOAD=" + library)).with("-c", "log.io.uring.enable=false");
   }
 
+  void withJvmOptions(String... more) {
+    jvmOptions.addAll(List.of(more));
+  }
+
   /** Sets the heap limit of Dure brokers, in the JVM's notation. */
   void withHeap(String size) {
     jvmOptions.add("-Xmx" + size);

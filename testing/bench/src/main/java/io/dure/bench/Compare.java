@@ -46,7 +46,8 @@ final class Compare implements Callable<Integer> {
       description =
           "Systems to compare (default: ${DEFAULT-VALUE}). replicated is Dure with"
               + " durability=replicated; kafka-fsync is Apache Kafka with flush.messages=1;"
-              + " NAME=DIR is another Dure working tree.")
+              + " loops-N is Dure with N event loops; g1 is Dure with the collector of a larger"
+              + " machine; NAME=DIR is another Dure working tree.")
   List<String> systems = List.of();
 
   @Option(
@@ -150,12 +151,6 @@ final class Compare implements Callable<Integer> {
   private final long commandStartNs = System.nanoTime();
 
   @Option(
-      names = "--loops",
-      paramLabel = "N",
-      description = "Number of Dure's event loops (default: as the broker chooses).")
-  Optional<Integer> loops = Optional.empty();
-
-  @Option(
       names = "--heap",
       paramLabel = "SIZE",
       description = "Heap limit of Dure's brokers, such as 256m (default: 1 GiB, as Kafka's).")
@@ -200,6 +195,8 @@ final class Compare implements Callable<Integer> {
   private int turn;
 
   private static final String REPLICATED = "replicated";
+  private static final String G1 = "g1";
+  private static final String LOOPS = "loops-";
   private static final String KAFKA_FSYNC = "kafka-fsync";
 
   /** The results by measurement and system. Medians are computed at the end. */
@@ -279,11 +276,16 @@ final class Compare implements Callable<Integer> {
     if (system.equals(REPLICATED)) {
       cluster.with("-c", "durability=replicated");
     }
+    if (system.equals(G1)) {
+      cluster.withJvmOptions("-XX:+UseG1GC", "-XX:MaxGCPauseMillis=50");
+    }
+    if (system.startsWith(LOOPS)) {
+      cluster.with("-c", "num.network.threads=" + system.substring(LOOPS.length()));
+    }
     if (flushDelayMs > 0) {
       cluster.withFlushDelay(flushDelayMs);
     }
     heap.ifPresent(cluster::withHeap);
-    loops.ifPresent(number -> cluster.with("-c", "num.network.threads=" + number));
     Runtime.getRuntime().addShutdownHook(new Thread(() -> close(cluster)));
     cluster.prepare();
     long startedNs = System.nanoTime();

@@ -81,9 +81,11 @@ final class KeyedLoads implements AutoCloseable {
 
     long epochs = leaderEpochs();
     DeviceWrites before = DeviceWrites.of(data);
+    ThreadStat threadsBefore = ThreadStat.of(pids);
     var meter = new CpuMeter(pids);
     run(seconds);
     CpuMeter.Usage usage = meter.read();
+    ThreadStat threads = ThreadStat.of(pids).since(threadsBefore);
     DeviceWrites during = DeviceWrites.of(data).since(before);
     long syncNs = System.nanoTime();
     Leftovers.sync();
@@ -98,6 +100,8 @@ final class KeyedLoads implements AutoCloseable {
             .put("MB/s with sync", bytes / 1e6 / (usage.elapsed() + syncSeconds));
     return usage
         .addTo(figures, "s/GiB", bytes / (1L << 30))
+        .put("reads and writes/MiB", threads.calls() / (bytes / (1 << 20)))
+        .put("wakeups/MiB", threads.waits() / (bytes / (1 << 20)))
         .put("KB/batch", Clients.metric(producers.getFirst(), "batch-size-avg") / 1e3)
         .put("device bytes/byte", DeviceWrites.of(data).since(before).bytes() / stored)
         .put("device writes/s", during.operations() / usage.elapsed())
