@@ -62,6 +62,7 @@
     <cel.version>0.15.0</cel.version>
     <commons-io.version>2.22.0</commons-io.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
     <re2j.version>1.9</re2j.version>
     <aws-sdk.version>2.61.10</aws-sdk.version>
     <avro.version>1.12.2</avro.version>

@@ -26,52 +26,11 @@
       <artifactId>dure-schema</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- Evaluates filter expressions (CEL). The artifact dev.cel:cel would add unused extensions and a YAML parser. -->
+    <!-- Reads CSV files. -->
     <dependency>
-      <groupId>dev.cel</groupId>
-      <artifactId>compiler</artifactId>
-      <version>${cel.version}</version>
-      <exclusions>
-        <exclusion>
-          <groupId>com.google.auto.value</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.google.errorprone</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.google.j2objc</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.google.guava</groupId>
-          <artifactId>listenablefuture</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>dev.cel</groupId>
-      <artifactId>runtime</artifactId>
-      <version>${cel.version}</version>
-      <exclusions>
-        <exclusion>
-          <groupId>com.google.auto.value</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.google.errorprone</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.google.j2objc</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.google.guava</groupId>
-          <artifactId>listenablefuture</artifactId>
-        </exclusion>
-      </exclusions>
+      <groupId>de.siegmar</groupId>
+      <artifactId>fastcsv</artifactId>
+      <version>${fastcsv.version}</version>
     </dependency>
     <dependency>
       <groupId>io.dure</groupId>

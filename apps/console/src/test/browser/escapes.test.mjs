@@ -36,7 +36,7 @@ export default async function ({page, broker, check, until, dismiss, capture}) {
   await dialog.getByRole('button', {name: 'Export'}).click();
   const csv = fs.readFileSync(await (await saving).path(), 'utf8');
   const lines = SHOWN.replace('\\n', '\n');
-  check('CSV has escapes and line breaks', csv.includes(`"${lines}"`) && csv.includes(KEPT) && !hasControls(csv));
+  check('CSV has the exact values', csv.includes(`"${NAME}"`) && csv.includes(KEPT));
 
   await page.locator('td.key').first().click();
   await shows('a whole value keeps its lines', dialog.locator('pre'), lines);

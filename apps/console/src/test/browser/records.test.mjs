@@ -232,7 +232,7 @@ async function exporting({page, broker, api, rows, lists, sees, check, capture, 
   const line = JSON.parse(await exported(page, 'jsonl'));
   check('JSON lines contain complete values and headers', line.value === long && line.headers[0].valueBase64 === '/wA=' && line.headers[1].value === null && line.headers[2].value.length === 70_000);
   const csv = await exported(page, 'csv');
-  check('CSV contains complete values and no formula', csv.includes(`,"'@export","text","'=1+1;'=2${long.slice(7)}","text",`));
+  check('CSV contains complete values and no formula', csv.includes(`,"'@export","'${long}",`));
   await page.getByRole('button', {name: 'Export', exact: true}).click();
   await sees('the export shows its command', 'dure consume rec-orders --key @export -e -o json');
   await capture('export');
@@ -315,7 +315,7 @@ async function schemas(test, broker) {
   await search(page, {'JSON field': 'amount=42'});
   await lists('a search sees the decoded text', '0:1');
   await sees('a value that was not decoded is reported', /1 record: Decoding failed \(schema 8/);
-  check('CSV contains the decoded text', /""bob"".*"decoded"/.test(await exported(page, 'csv')));
+  check('CSV has a column for each field', /,customer,amount\r\n.*,"bob",42\r\n/.test(await exported(page, 'csv')));
   check('JSON lines contain the stored bytes', JSON.parse(await exported(page, 'jsonl')).value === avro(7, 'bob', 42).toString());
   await capture('schema-list');
   await rows.click();

@@ -53,6 +53,30 @@ export default async function ({page, startBroker, check, until, capture}) {
   const [original, corrected] = exported.trim().split('\n').map(line => JSON.parse(line));
   check('a corrected record is encoded with its schema', corrected.valueSchema.id === original.valueSchema.id && corrected.valueDecoded.id === 7);
 
+  await broker.dure(['topic', 'create', 'schemas-new']);
+  await page.goto(`${broker.url}/#/topics/schemas-new/schemas`);
+  const dialog = page.locator('dialog[open]');
+  const submit = async text => {
+    await dialog.locator('textarea').fill(text);
+    await dialog.getByRole('button', {name: 'Register', exact: true}).click();
+  };
+  await page.getByRole('button', {name: 'Add a schema for the values'}).click();
+  await submit(order());
+  await page.getByRole('button', {name: 'Add a version'}).click();
+  await submit(order({name: 'tip', type: 'int'}));
+  await until('an incompatible change is explained', async () => (await dialog.locator('.schema li').allInnerTexts()).some(text => /tip.*default/s.test(text)));
+  await capture('incompatible');
+  await submit(order({name: 'tip', type: 'int', default: 0}));
+  await page.getByLabel('Changes since').selectOption('1');
+  await until('the changes between versions are shown', () => page.locator('.schema ins').getByText('"tip"').isVisible());
+  await capture('changes');
+
+  const write = more => page.evaluate(`import("/net.js").then((net) => net.post("messages", ${JSON.stringify({topic: 'schemas-new', partition: 0, ...more})})).then(() => 'written', String)`);
+  check('a record that does not match is rejected', (await write({value: '{"idd": 1}'})).includes('idd'));
+  await write({value: '{"id": 1}'});
+  await write({value: 'bytes', raw: true});
+  check('a record is encoded unless it is raw', await broker.dure(['consume', 'schemas-new', '-e']) === '{"id":1,"tip":0}\nbytes\n');
+
   await page.goto(`${broker.url}/#/topics/schemas-orders/schemas`);
   await page.locator('#language').selectOption('ko');
   await until('the tab is translated', () => value.getByText('호환성 BACKWARD').isVisible());

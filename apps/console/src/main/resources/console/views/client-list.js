@@ -164,6 +164,12 @@ function details(client) {
         time(it.lastMs),
       ]),
     ),
+    card(
+      [['cl_name'], ['cl_invalid', 'num'], ['cl_lastinvalid'], ['cl_reason']],
+      client.uses
+        .filter(it => it.invalid)
+        .map(({name, invalid}) => [name, count(invalid.records), time(invalid.lastMs), invalid.reason]),
+    ),
   ];
 }
 

@@ -9,7 +9,7 @@ import {t, addWords} from '../words.js';
 import {bytesOf, contentOf} from './content.js';
 import {hasMembers, jsonOf, membersOf} from './json.js';
 import {recordLoader} from './record-io.js';
-import {idempotentWriter, jsonCheck} from './record-write.js';
+import {idempotentWriter, jsonCheck, rawChoice} from './record-write.js';
 
 addWords({
   en: {
@@ -80,6 +80,7 @@ export function resendDialog({topic, topicId, partition, offset}, done) {
   const changes = () => editors.filter(it => it.changed() !== undefined);
   const content = h('div', {class: 'stack'});
   const names = h('datalist', {id: 'resend-topics'});
+  const raw = rawChoice();
   const suggest = inTurn(async () => {
     try {
       const {topics} = await get('topics', {filter: target.value === topic ? '' : target.value});
@@ -87,6 +88,7 @@ export function resendDialog({topic, topicId, partition, offset}, done) {
         names,
         topics.map(({name}) => h('option', {value: name})),
       );
+      await raw.offer(topics.some(({name}) => name === target.value) ? target.value : topic);
     } catch {
       /* the name can be entered without suggestions */
     }
@@ -116,6 +118,7 @@ export function resendDialog({topic, topicId, partition, offset}, done) {
         ),
       ),
       content,
+      raw.element,
     ],
     command: data =>
       commandLine(
@@ -142,6 +145,7 @@ export function resendDialog({topic, topicId, partition, offset}, done) {
         'json',
         data.get('partition') ? ['--partition', data.get('partition')] : null,
         changes().some(it => it.part === 'key') && '--no-keep-partitions',
+        raw.isChosen() && '--raw',
       ),
     async submit(data) {
       changes().forEach(it => it.verify());
@@ -152,6 +156,7 @@ export function resendDialog({topic, topicId, partition, offset}, done) {
         source: topic,
         sourcePartition: partition,
         sourceOffset: offset,
+        ...(raw.isChosen() && {raw: true}),
         ...Object.fromEntries(changes().map(it => [it.part, it.changed()])),
       });
       done({topic: data.get('topic'), ...written});

@@ -100,8 +100,6 @@ addWords({
       'The list is not complete. To export all results, load the rest or use the command, which writes JSON lines.',
     rec_exported: '{n} of {all} …',
     rec_exportlarge: 'The export exceeds {size}. List fewer records, or use the command.',
-    rec_headerlarge:
-      'The record at offset {offset} of partition {partition} has a header that is too large for the console. Use the command.',
     rec_addheader: 'Add header',
     rec_headername: 'Header name',
     rec_headervalue: 'Header value',
@@ -182,8 +180,6 @@ addWords({
       '목록에 없는 결과가 더 있을 수 있습니다. 모두 내보내려면 나머지를 불러오거나 JSON lines를 출력하는 아래 명령을 사용하세요.',
     rec_exported: '{all}개 중 {n}개 …',
     rec_exportlarge: '내보낼 데이터가 한도({size})를 초과합니다. 레코드 수를 줄이거나 명령을 사용하세요.',
-    rec_headerlarge:
-      '파티션 {partition}, 오프셋 {offset}의 레코드는 헤더가 너무 커서 콘솔에서 내보낼 수 없습니다. 명령을 사용하세요.',
     rec_addheader: '헤더 추가',
     rec_headername: '헤더 이름',
     rec_headervalue: '헤더 값',

@@ -9,6 +9,14 @@ export const KOREAN_DESCRIPTIONS = {
   'compression.type': '로그에 저장되는 배치의 압축 방식입니다. producer는 프로듀서가 사용한 코덱을 유지합니다.',
   'compression.gzip.level': 'compression.type이 gzip일 때의 압축 수준입니다. 0은 1과 같습니다.',
   'compression.lz4.level': 'compression.type이 lz4일 때의 압축 수준입니다.',
+  'confluent.key.schema.validation': '서브젝트 TOPIC-key의 스키마 ID가 없는 키를 거부합니다. 내용은 검사하지 않습니다.',
+  'confluent.key.subject.name.strategy': '검증할 때 키의 서브젝트를 찾는 방식입니다.',
+  'confluent.value.schema.validation': '서브젝트 TOPIC-value의 스키마 ID가 없는 값을 거부합니다. 내용은 검사하지 않습니다.',
+  'confluent.value.subject.name.strategy': '검증할 때 값의 서브젝트를 찾는 방식입니다.',
+  'record.rule':
+    '모든 레코드가 만족해야 하는 조건입니다(예: value.total >= 0). schema.validation이 warn이 아니면 위반한 레코드를 거부합니다.',
+  'schema.validation':
+    '레코드가 토픽 서브젝트의 스키마와 맞는지 검사합니다. warn이면 잘못된 레코드도 저장하고 클라이언트별로 집계합니다.',
   'compression.zstd.level': 'compression.type이 zstd일 때의 압축 수준입니다.',
   'delete.retention.ms': '컴팩션 토픽에서 툼스톤을 보존하는 기간입니다.',
   'deletion.protection': '토픽 삭제 요청을 거부합니다. 레코드 삭제, 보존 정책, 컴팩션은 막지 않습니다.',

@@ -5,7 +5,7 @@ import {commandLine} from '../dialog.js';
 import {t, currentLanguage} from '../words.js';
 import {startsLikeJson} from './json.js';
 import {noticesOf, writtenText} from './record-placement.js';
-import {idempotentWriter, jsonCheck} from './record-write.js';
+import {idempotentWriter, jsonCheck, rawChoice} from './record-write.js';
 
 const ALL = 'all';
 
@@ -31,6 +31,7 @@ export function writer(topic, done) {
   const tombstone = h('input', {type: 'checkbox', checked: draft.tombstone});
   const headers = h('div', {class: 'stack'}, draft.headers.map(headerRow));
   const json = jsonCheck(value, 'value');
+  const raw = rawChoice();
   const write = idempotentWriter();
   const form = h(
     'form',
@@ -43,6 +44,7 @@ export function writer(topic, done) {
       h('label', {}, tombstone, t('rec_tombstone')),
     ),
     h('label', {class: 'field'}, t('value'), value),
+    raw.element,
     headers,
     h(
       'div',
@@ -54,7 +56,7 @@ export function writer(topic, done) {
     json.element,
     h('div', {class: 'command'}, h('span', {class: 'soft'}, t('equivalent')), code),
   );
-  const element = h('details', {hidden: true, open: draft.open}, h('summary', {}, t('writeone')), form);
+  const element = h('details', {hidden: true, open: draft.open, ontoggle: () => element.open && raw.offer(topic)}, h('summary', {}, t('writeone')), form);
 
   function headerRow([name, text]) {
     const row = h(
@@ -112,6 +114,7 @@ export function writer(topic, done) {
       record.partition === ALL ? '--all-partitions' : record.partition ? ['--partition', record.partition] : null,
       record.key ? option('--key', record.key) : null,
       record.headers.map(header => option('-H', header.join('='))),
+      raw.isChosen() && '--raw',
       record.tombstone ? '--tombstone' : option('-m', record.value),
     );
   }
@@ -121,6 +124,7 @@ export function writer(topic, done) {
     const record = typed();
     const values = {topic, partition: record.partition, key: record.key};
     if (!record.tombstone) values.value = record.value;
+    if (raw.isChosen()) values.raw = true;
     record.headers.forEach(([name, text], i) =>
       Object.assign(values, {[`header.${i}.key`]: name, [`header.${i}.value`]: text}),
     );

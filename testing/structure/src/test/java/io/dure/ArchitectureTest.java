@@ -284,6 +284,20 @@ class ArchitectureTest {
     allowedDependencies.put("schema", Set.of("base", "text", "client"));
     allowedDependencies.put("http", Set.of("base", "text", "config", "security", "metadata"));
     allowedDependencies.put("search", Set.of("text", "schema"));
+    allowedDependencies.put("contract", Set.of("text", "schema", "search"));
+    allowedDependencies.put("table", Set.of("text", "schema", "search"));
+    allowedDependencies.put(
+        "registry.validation",
+        Set.of(
+            "config",
+            "metadata",
+            "rpc",
+            "wire",
+            "log.format",
+            "schema",
+            "search",
+            "contract",
+            "broker.request"));
     allowedDependencies.put(
         "admin",
         Set.of("base", "text", "model", "security", "rpc", "metadata.team", "schema", "config"));
@@ -296,7 +310,7 @@ class ArchitectureTest {
         "console",
         union(
             Set.of("base", "text", "model", "admin", "security", "metadata", "rpc", "doctor"),
-            Set.of("search", "http", "operations"),
+            Set.of("search", "table", "http", "operations"),
             Set.of("schema", "config", "wire", "log.format", "client")));
     allowedDependencies.put(
         "operations",
@@ -323,6 +337,8 @@ class ArchitectureTest {
             "metadata.backup",
             "metadata.team",
             "search",
+            "contract",
+            "table",
             "schema"));
     // Not part of DATA, because event loops share its counters.
     allowedDependencies.replaceAll(

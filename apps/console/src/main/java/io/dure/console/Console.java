@@ -5,6 +5,7 @@ import io.dure.base.Endpoint;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.api.Api;
 import io.dure.console.api.ConsoleLinks;
+import io.dure.console.api.TopicPosts;
 import io.dure.console.api.UserApis;
 import io.dure.console.metrics.HealthPages;
 import io.dure.console.metrics.MetricsPage;
@@ -21,6 +22,7 @@ import io.dure.http.HttpListener;
 import io.dure.http.HttpLogin;
 import io.dure.http.HttpLogin.HttpPage;
 import io.dure.http.Page;
+import io.dure.http.RecordPosts;
 import io.dure.http.login.Accounts;
 import io.dure.metadata.ClusterImage;
 import io.dure.operations.ClusterClient;
@@ -103,6 +105,11 @@ public final class Console implements AutoCloseable {
   /** Returns the text of {@code /metrics}, even if the pages are disabled. May block. */
   public String metrics() throws IOException {
     return new String(new MetricsPage(nodeView, events, lag).text(), StandardCharsets.UTF_8);
+  }
+
+  /** Returns the writer of posted records, which also works while the pages are disabled. */
+  public RecordPosts posts() {
+    return new TopicPosts(nodeView, clients, editor);
   }
 
   /** Returns the doctor, which also works while the pages are disabled. */

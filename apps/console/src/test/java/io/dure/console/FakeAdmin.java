@@ -20,6 +20,9 @@ import io.dure.rpc.ProposedChange;
 import io.dure.rpc.QueueReport;
 import io.dure.rpc.QueuedRecord;
 import io.dure.rpc.RecordContent;
+import io.dure.rpc.RegistryQuery;
+import io.dure.rpc.RegistryRequest;
+import io.dure.rpc.RegistryResponse;
 import io.dure.wire.WireError;
 import io.dure.wire.WireRecords;
 import java.nio.ByteBuffer;
@@ -161,6 +164,8 @@ public final class FakeAdmin implements ClusterClient {
                 List.of(),
                 node.outlook);
           }
+          case RegistryRequest.ReadRegistry(RegistryQuery.ListSchemas _) ->
+              new RegistryResponse.Page(List.of(), Optional.empty());
           default -> throw new Rejected("the fake does not support " + request);
         };
   }

@@ -14,6 +14,7 @@ import io.dure.config.SecurityKeys;
 import io.dure.console.Console;
 import io.dure.console.node.UserClients;
 import io.dure.http.ConsoleSettings;
+import io.dure.http.RecordPosts;
 import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.model.Degraded;
@@ -177,6 +178,10 @@ final class NodeConsole {
   void connect(NodeClient brokers, RequestHandlers handlers) {
     rpcClient.connect(brokers);
     rpcClient.registerWith(handlers, console);
+  }
+
+  RecordPosts posts() {
+    return console.posts();
   }
 
   Optional<Double> flushP99Ms() {

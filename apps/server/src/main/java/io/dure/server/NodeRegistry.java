@@ -4,9 +4,11 @@ import io.dure.base.Endpoint;
 import io.dure.broker.ApiHandlers;
 import io.dure.broker.request.RequestContext.Origin;
 import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
 import io.dure.console.access.UserPermissions;
 import io.dure.http.ConsoleSettings;
 import io.dure.http.HttpListener;
+import io.dure.http.RecordPosts;
 import io.dure.http.login.ConsoleUser;
 import io.dure.registry.http.RegistryGateway;
 import io.dure.rpc.PeerRequest.UserKafka;
@@ -52,7 +54,7 @@ final class NodeRegistry {
   }
 
   /** Starts the listener if it is enabled. */
-  synchronized void open(String host) throws ConfigException {
+  synchronized void open(String host, RecordPosts posts) throws ConfigException {
     if (address.isEmpty()) {
       return;
     }
@@ -66,7 +68,12 @@ final class NodeRegistry {
             access.tls(),
             access.login(handlers));
     try {
-      gateway = Optional.of(new RegistryGateway(settings, user -> request -> send(user, request)));
+      gateway =
+          Optional.of(
+              new RegistryGateway(
+                  settings,
+                  user -> request -> send(user, request),
+                  Optional.of(posts).filter(_ -> access.config().get(NodeKeys.REGISTRY_PRODUCE))));
     } catch (IOException e) {
       throw new ConfigException(
           "cannot start the schema registry on %s: %s; choose another address with --registry"

@@ -219,7 +219,7 @@ final class Server {
     listeners.start();
     threads.first().schedule(entry.memberWaitMs(), () -> post(entry::onMemberWaitExpired));
     console.open(identity.address().host()); // while the event loops open the replicas
-    registry.open(identity.address().host());
+    registry.open(identity.address().host(), console.posts());
     threads.first().schedule(REPORT_EVERY_MS, this::report);
     threads.first().schedule(COMPARE_CLOCKS_EVERY_MS, this::compareClocks);
     threads.first().schedule(RECOVER_EVERY_MS, this::recover);

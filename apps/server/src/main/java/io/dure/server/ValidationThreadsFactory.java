@@ -3,6 +3,7 @@ package io.dure.server;
 import io.dure.base.Clock;
 import io.dure.broker.produce.ValidationThreads;
 import io.dure.memory.MemoryBudget;
+import io.dure.runtime.loop.TenantTurns;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
@@ -32,6 +33,10 @@ final class ValidationThreadsFactory {
     return new ValidationThreads(
         pool("validate-", large, new LinkedBlockingQueue<>()),
         pool("validate-oversized-", 1, new ArrayBlockingQueue<>(MAX_WAITING_OVERSIZED)),
+        // One tenant gets half of the processors, and always leaves a thread to the others.
+        new TenantTurns(
+            pool("validate-contents-", Math.max(2, large), new LinkedBlockingQueue<>()),
+            Math.max(1, large / 2)),
         clock::nowNs,
         new MemoryBudget(runtime.maxMemory() / 8));
   }

@@ -155,6 +155,10 @@ class ConsoleRoutesTest {
         sample("GET messages" + OF_PARTITION, ApiKeys.FETCH),
         sample("GET records" + OF_TOPIC, ApiKeys.FETCH).offeredBy(RIGHTS, "read"),
         sample("GET record" + OF_PARTITION + "&offset=0", ApiKeys.FETCH),
+        sample("GET records/export" + OF_TOPIC + "&format=csv&at=0:0:0", ApiKeys.FETCH),
+        sample("POST schema/check?format=AVRO&schema=%22int%22&subject=" + TOPIC + "-value"),
+        sample("POST schema/register?format=AVRO&schema=%22int%22&subject=" + TOPIC + "-value")
+            .and(onTopic(AclOperation.WRITE, TOPIC)),
         sample("GET security/users", ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS),
         sample("GET security/acls", ApiKeys.DESCRIBE_ACLS).offeredBy("GET security", "describe"),
         sample("GET security/acls/add" + ACL, ApiKeys.CREATE_ACLS),
@@ -177,7 +181,7 @@ class ConsoleRoutesTest {
                 ApiKeys.DELETE_RECORDS)
             .offeredBy(RIGHTS, "delete"),
         sample(
-                "POST topic/reassign" + OF_PARTITION + "&to=1,2",
+                "POST topic/reassign" + OF_PARTITION + "&to=2",
                 ApiKeys.ALTER_PARTITION_REASSIGNMENTS)
             .offeredBy(RIGHTS, "reassign"),
         sample("POST deleted/restore?id=" + ID + "&as=new")
@@ -349,11 +353,10 @@ class ConsoleRoutesTest {
     List<Object> before = scene.state();
     scene.assertOffered(sample, true);
 
-    // The fixture has no mirror and no schema.
-    assertThat(scene.send(sample.request()))
-        .startsWith(sample.route().matches("GET (mirror|schema)") ? "404" : "200");
+    assertThat(scene.send(sample.request())).startsWith(permittedStatus(sample));
 
-    assertThat(scene.state().equals(before)).isEqualTo(sample.request().startsWith("GET"));
+    assertThat(scene.state().equals(before))
+        .isEqualTo(sample.route().matches("GET .*|POST schema/check"));
     assertThat(scene.console.broker.audited)
         .allMatch(it -> it.startsWith("User:ann, console at 10.0.0.9 "));
     assertThat(scene.console.broker.handlers.accessLog().denials()).isEmpty();
@@ -363,6 +366,15 @@ class ConsoleRoutesTest {
   @Tag("slow")
   void eachListedPermissionIsRequired() {
     assertThat(samples()).allSatisfy(ConsoleRoutesTest::assertEachIsRequired);
+  }
+
+  /** The fixture has no mirror, no schema, and no leader for the topic of the registry. */
+  private static String permittedStatus(Sample sample) {
+    return switch (sample.route()) {
+      case "GET mirror", "GET schema" -> "404";
+      case "POST schema/register" -> "409 {\"error\":\"the request timed out";
+      default -> "200";
+    };
   }
 
   private static void assertEachIsRequired(Sample sample) {
@@ -375,9 +387,8 @@ class ConsoleRoutesTest {
 
       assertThat(scene.send(sample.request()))
           .startsWith("403")
-          .contains(
-              "ann does not have the " + missing.operation() + " permission",
-              "./dure acl add ann ");
+          .containsPattern(
+              "ann does not have the %1$s permission.*dure acl add ann |hidden without %1$s".formatted(missing.operation()));
 
       assertThat(scene.state()).isEqualTo(before);
       assertThat(scene.console.broker.handlers.accessLog().denials())
@@ -420,7 +431,7 @@ class ConsoleRoutesTest {
         assertThat(scene.send(request + DELETED + "=" + scene.deleted.value())).startsWith("409");
         assertThat(scene.state()).isEqualTo(before);
         assertThat(scene.send(request + TOPIC + "=" + scene.console.broker.topic.value()))
-            .startsWith("200");
+            .startsWith(permittedStatus(sample));
       }
     }
   }

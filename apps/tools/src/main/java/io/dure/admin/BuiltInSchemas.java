@@ -7,19 +7,14 @@ import io.dure.rpc.RegistrySchema;
 import io.dure.rpc.RegistrySchema.Reference;
 import io.dure.schema.BuiltInRegistry;
 import io.dure.schema.SchemaId;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
+import io.dure.schema.SubjectVersions;
 import java.util.Optional;
-import java.util.SequencedMap;
-import java.util.Set;
+import java.util.UUID;
 import java.util.function.Function;
 import org.apache.kafka.common.errors.AuthorizationException;
 
 /** Looks up the schemas of records in the built-in registry. Thread-safe. */
 public final class BuiltInSchemas implements BuiltInRegistry {
-  private static final int MAX_REFERENCES = 100;
-  private static final int MAX_REFERENCE_CHARS = 4 << 20;
-
   private final RegistryClient client;
   private final Optional<String> topicSubject;
   private final Function<Failed, Lookup> unknownOutage;
@@ -75,27 +70,37 @@ public final class BuiltInSchemas implements BuiltInRegistry {
   }
 
   private Lookup withReferences(Entry entry) {
-    var texts = new LinkedHashMap<String, String>();
-    addReferences(entry.schema(), new HashSet<>(), texts);
-    return new Found(entry.id(), entry.schema().type(), entry.schema().text(), texts);
+    RegistrySchema schema = entry.schema();
+    try {
+      return new Found(
+          entry.id(), schema.type(), schema.text(), schema.referencedTexts(this::read));
+    } catch (IllegalArgumentException e) {
+      return new Failed(String.valueOf(e.getMessage()), false);
+    }
   }
 
-  private void addReferences(
-      RegistrySchema schema, Set<String> seen, SequencedMap<String, String> texts) {
-    for (Reference it : schema.references()) {
-      // An Avro schema may define several of the referenced names, but can be parsed only once.
-      if (!seen.add(schema.type().equals("AVRO") ? it.version() + " " + it.subject() : it.name())) {
-        continue;
+  private RegistrySchema read(Reference reference) {
+    var query = new RegistryQuery.GetVersion(reference.subject(), reference.version(), true, true);
+    return client.read(query, Entry.class).schema();
+  }
+
+  /**
+   * A cluster whose {@code _schemas} is not served has no subjects, and neither has Apache Kafka.
+   */
+  @Override
+  public SubjectVersions versions(String subject) {
+    try {
+      return SubjectVersions.of(
+          client
+              .list(RegistryQuery.ListSchemas.versionsOf(subject))
+              .takeWhile(it -> it.subject().equals(subject))
+              .map(it -> new SubjectVersions.Version(it.id(), UUID.fromString(it.guid())))
+              .toList());
+    } catch (RegistryClient.Failed e) {
+      if (e.code != Failure.STORE_FAILED) {
+        throw e;
       }
-      if (seen.size() > MAX_REFERENCES
-          || texts.values().stream().mapToLong(String::length).sum() > MAX_REFERENCE_CHARS) {
-        throw new RegistryClient.Failed(
-            new Failure(Failure.TOO_LARGE, "the schema has over 100 references or 4 MiB of them"));
-      }
-      var query = new RegistryQuery.GetVersion(it.subject(), it.version(), true, true);
-      RegistrySchema referenced = client.read(query, Entry.class).schema();
-      addReferences(referenced, seen, texts);
-      texts.putIfAbsent(it.name(), referenced.text());
+      return SubjectVersions.NONE;
     }
   }
 }

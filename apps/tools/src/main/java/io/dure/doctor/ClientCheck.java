@@ -7,6 +7,7 @@ import io.dure.doctor.Finding.Severity;
 import io.dure.rpc.ClientAdminRequest.ListClients;
 import io.dure.rpc.ClientStatus;
 import io.dure.rpc.ClientStatus.Failure;
+import io.dure.rpc.ClientStatus.Invalid;
 import io.dure.text.PrintableText;
 import io.dure.text.ShellWord;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import java.util.function.Predicate;
  */
 public final class ClientCheck {
   private static final int MIN_FAILURES = 10;
+  private static final int MAX_INVALID_FINDINGS = 50;
 
   /** The failures of one user with one error, and the client that had the last. */
   private record Series(ClientStatus.Key client, Failure failure) {
@@ -50,7 +52,12 @@ public final class ClientCheck {
     Map<List<String>, Series> all = new LinkedHashMap<>();
     for (ClientStatus client : failing.map(ListClients.Response::clients).orElse(List.of())) {
       for (Failure failure : client.failures()) {
-        if (!failure.isRoutine() && wallMs - failure.lastMs() < Failure.QUIET_MS) {
+        boolean hasOwnFinding =
+            failure.error().equals("INVALID_RECORD")
+                && client.uses().stream().anyMatch(it -> it.name().equals(failure.topic()));
+        if (!failure.isRoutine()
+            && !hasOwnFinding
+            && wallMs - failure.lastMs() < Failure.QUIET_MS) {
           var key = List.of(client.key().principal(), failure.error());
           all.merge(key, new Series(client.key(), failure), Series::plus);
         }
@@ -61,6 +68,7 @@ public final class ClientCheck {
         .filter(it -> it.failure().repeats() >= MIN_FAILURES && !it.client().principal().isEmpty())
         .sorted(Comparator.comparingLong(it -> -it.failure().repeats()))
         .forEach(it -> findings.add(finding(it.client(), it.failure(), isVisibleTopic)));
+    failing.ifPresent(it -> findings.addAll(invalidRecords(it.clients(), isVisibleTopic, wallMs)));
     List<Integer> unread =
         responsive.stream()
             .filter(it -> failing.isEmpty() || failing.get().missingBrokers().contains(it))
@@ -73,6 +81,52 @@ public final class ClientCheck {
       findings.add(Finding.of(Code.MANY_CLIENTS_FAILING, Severity.LOW));
     }
     return findings;
+  }
+
+  /** Returns a finding for each user and topic. */
+  private static List<Finding> invalidRecords(
+      List<ClientStatus> clients, Predicate<String> isVisibleTopic, long wallMs) {
+    record Writer(ClientStatus.Key client, String topic, Invalid invalid) {
+      Writer plus(Writer other) {
+        Writer last = invalid.lastMs() >= other.invalid.lastMs() ? this : other;
+        return new Writer(last.client, topic, invalid.plus(other.invalid));
+      }
+    }
+    Map<List<String>, Writer> writers = new LinkedHashMap<>();
+    for (ClientStatus client : clients) {
+      for (ClientStatus.Use use : client.uses()) {
+        use.invalid()
+            .filter(it -> it.isRecent(wallMs) && isVisibleTopic.test(use.name()))
+            .ifPresent(it ->
+                writers.merge(
+                    List.of(client.key().principal(), use.name()),
+                    new Writer(client.key(), use.name(), it),
+                    Writer::plus));
+      }
+    }
+    return writers.values().stream()
+        .sorted(Comparator.comparingLong(it -> -it.invalid().records()))
+        .limit(MAX_INVALID_FINDINGS)
+        .map(it ->
+            Finding.of(
+                Code.INVALID_RECORDS,
+                Severity.LOW,
+                "user",
+                PrintableText.escape(it.client().user()),
+                "client",
+                PrintableText.escape(
+                    it.client().clientId().isEmpty() ? "-" : it.client().clientId()),
+                "address",
+                it.client().host().isEmpty() ? "-" : it.client().host(),
+                "topic",
+                it.topic(),
+                "count",
+                String.valueOf(it.invalid().records()),
+                "reason",
+                PrintableText.escape(it.invalid().reason()),
+                "command",
+                DURE + " client describe --user=" + ShellWord.quote(it.client().user())))
+        .toList();
   }
 
   private static Finding finding(

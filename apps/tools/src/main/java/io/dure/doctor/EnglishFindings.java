@@ -640,6 +640,11 @@ final class EnglishFindings {
               "Requests of user {user} keep failing with {error}: {count} times, most recently from"
                   + " client {client} at {address} ({request}).",
               "Correct the client, or the setting or ACL that rejects it. For details, run: {command}");
+      case INVALID_RECORDS ->
+          new FindingText(
+              "User {user} has sent {count} invalid {count:record|records} to topic {topic}, most"
+                  + " recently from client {client} at {address}: {reason}.",
+              "Correct the client, or the topic's schema or rule. For details, run: {command}");
       case LOGINS_FAILING ->
           new FindingText(
               "Logins of user {user} keep failing: {count} times, most recently from client {client} at {address}.",

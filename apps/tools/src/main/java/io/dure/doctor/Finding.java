@@ -95,6 +95,7 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     TEAM_STORAGE_UNKNOWN,
     TEAM_RULE_BROKEN,
     CLIENT_FAILING,
+    INVALID_RECORDS,
     LOGINS_FAILING,
     MANY_CLIENTS_FAILING,
     CLIENTS_UNKNOWN,

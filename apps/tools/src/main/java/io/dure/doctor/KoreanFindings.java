@@ -548,6 +548,10 @@ final class KoreanFindings {
           new FindingText(
               "사용자 {user}의 요청이 {error} 오류로 계속 실패합니다: {count}회. 마지막 실패는 {address}의 클라이언트 {client}({request})입니다.",
               "클라이언트를 고치거나, 요청을 거부하는 설정 또는 ACL을 수정하세요. 자세한 내용을 확인하세요: {command}");
+      case INVALID_RECORDS ->
+          new FindingText(
+              "{user} 사용자가 {topic} 토픽에 유효하지 않은 레코드 {count}개를 보냈습니다. 마지막 레코드는 {address}의 클라이언트 {client}에서 왔습니다: {reason}.",
+              "클라이언트를 고치거나, 토픽의 스키마 또는 규칙을 수정하세요. 자세한 내용을 확인하세요: {command}");
       case LOGINS_FAILING ->
           new FindingText(
               "사용자 {user}의 로그인이 계속 실패합니다: {count}회. 마지막 실패는 {address}의 클라이언트 {client}입니다.",

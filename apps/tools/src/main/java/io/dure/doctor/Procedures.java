@@ -44,6 +44,7 @@ public final class Procedures {
       case TEAM_RULE_BROKEN -> "docs/secure/teams.md#rules";
       case CLIENT_FAILING, LOGINS_FAILING, MANY_CLIENTS_FAILING ->
           "docs/operate/troubleshooting.md#a-client-floods-or-keeps-failing";
+      case INVALID_RECORDS -> "docs/develop/validation.md#find-who-sends-invalid-records";
       case SLOW_DISK, CLIENT_THROTTLED -> "docs/operate/troubleshooting.md#writes-are-slow";
       case DISK_LOW, DISK_FULL, DISK_CANNOT_SHED, DISK_FILLING, COMPACTION_LACKS_SPACE ->
           "docs/operate/troubleshooting.md#a-disk-fills";

@@ -33,6 +33,7 @@ import io.dure.broker.config.DescribeConfigsHandler;
 import io.dure.broker.config.IncrementalAlterConfigsApi;
 import io.dure.broker.config.IncrementalAlterConfigsHandler;
 import io.dure.broker.config.ListConfigResourcesHandler;
+import io.dure.broker.config.RuleChecks;
 import io.dure.broker.config.StoreReloads;
 import io.dure.broker.config.UpdateFeaturesApi;
 import io.dure.broker.coordinator.TransactionVerifier;
@@ -75,6 +76,7 @@ import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Delegation;
 import io.dure.broker.request.InternalTopics;
+import io.dure.broker.request.RecordChecks;
 import io.dure.broker.security.AccessLog;
 import io.dure.broker.security.Authorization;
 import io.dure.broker.security.SecurityApis;
@@ -131,7 +133,8 @@ public record ApiHandlers(
     UserRequests userRequests,
     GroupShards groups,
     TxnShards transactions,
-    Delegation delegation) {
+    Delegation delegation,
+    RecordChecks recordChecks) {
 
   /** Registers the handlers for the typed requests of other nodes. */
   public void registerWith(RequestHandlers handlers) {
@@ -186,13 +189,21 @@ public record ApiHandlers(
         new ClientRequests(
             cluster, new ClientQueries(clients, cluster::wallMs), broker.home(), broker.blocking());
     clientRequests.addTo(table);
+    var recordChecks = new RecordChecks();
+    var rules = new RuleChecks(recordChecks);
     // Records
     table
         .traffic(
             ApiKeys.PRODUCE,
             topic(WRITE).and(transaction(WRITE).when("if transactional")),
             new ProduceHandler(
-                cluster, partitions, settings, verifier, clients, broker.validation()))
+                cluster,
+                partitions,
+                settings,
+                verifier,
+                clients,
+                broker.validation(),
+                recordChecks))
         .read(
             ApiKeys.FETCH,
             topic(READ),
@@ -229,7 +240,7 @@ public record ApiHandlers(
             ApiKeys.CREATE_TOPICS,
             createTopic.when("the settings in the response require DESCRIBE_CONFIGS"),
             TopicChanges::created,
-            ForwardingHandler.of(new CreateTopicsApi(rng), cluster))
+            rules.wrapCreation(ForwardingHandler.of(new CreateTopicsApi(rng), cluster)))
         .change(
             ApiKeys.DELETE_TOPICS,
             cluster(DELETE).or(topic(DELETE, DESCRIBE)),
@@ -245,7 +256,8 @@ public record ApiHandlers(
         new InternalTopicCreation(
             cluster,
             audit.around(
-                TopicChanges::created, ForwardingHandler.of(new CreateTopicsApi(rng), cluster)));
+                TopicChanges::created,
+                rules.wrapCreation(ForwardingHandler.of(new CreateTopicsApi(rng), cluster))));
     table
         .traffic(
             ApiKeys.FIND_COORDINATOR,
@@ -364,7 +376,9 @@ public record ApiHandlers(
             ApiKeys.ALTER_CONFIGS,
             alterSettings,
             ConfigChanges::replaced,
-            reloads.wrap(replace, targets.wrap(replace, ForwardingHandler.of(replace, cluster))))
+            reloads.wrap(
+                replace,
+                targets.wrap(replace, rules.wrap(replace, ForwardingHandler.of(replace, cluster)))))
         .change(
             ApiKeys.INCREMENTAL_ALTER_CONFIGS,
             alterSettings,
@@ -372,7 +386,10 @@ public record ApiHandlers(
             reloads.wrap(
                 alter,
                 targets.wrap(
-                    alter, new IncrementalAlterConfigsHandler(alter, cluster, broker.loggers()))))
+                    alter,
+                    rules.wrap(
+                        alter,
+                        new IncrementalAlterConfigsHandler(alter, cluster, broker.loggers())))))
         .read(
             ApiKeys.LIST_CONFIG_RESOURCES,
             cluster(DESCRIBE_CONFIGS),
@@ -434,7 +451,8 @@ public record ApiHandlers(
         new UserRequests(table, authorization, quotas, broker.home()),
         groups,
         transactions,
-        delegation);
+        delegation,
+        recordChecks);
   }
 
   /**

@@ -8,6 +8,7 @@ import io.dure.broker.request.ClientAddresses;
 import io.dure.broker.request.TlsStores;
 import io.dure.memory.MemoryBudget;
 import io.dure.net.NetSettings;
+import io.dure.runtime.loop.TenantTurns;
 import io.dure.txn.NamedPartition;
 import io.dure.wire.WireError;
 import java.util.HashMap;
@@ -55,7 +56,12 @@ public final class BrokerParts {
 
   /** Runs each task on the calling thread. */
   public static final ValidationThreads DIRECT_VALIDATION =
-      new ValidationThreads(Runnable::run, Runnable::run, () -> 0, MemoryBudget.unlimited());
+      new ValidationThreads(
+          Runnable::run,
+          Runnable::run,
+          new TenantTurns(Runnable::run, 1),
+          () -> 0,
+          MemoryBudget.unlimited());
 
   private BrokerParts() {}
 

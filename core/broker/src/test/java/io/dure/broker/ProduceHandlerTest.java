@@ -9,12 +9,14 @@ import io.dure.broker.produce.ValidationThreads;
 import io.dure.broker.request.FakeReply;
 import io.dure.broker.request.Ids;
 import io.dure.broker.request.InternalTopics;
+import io.dure.broker.request.RecordChecks;
 import io.dure.broker.request.RequestContext;
 import io.dure.log.format.RawBatches;
 import io.dure.memory.MemoryBudget;
 import io.dure.metadata.MetadataRecord;
 import io.dure.runtime.clients.ClientQueries;
 import io.dure.runtime.clients.ClientTable;
+import io.dure.runtime.loop.TenantTurns;
 import io.dure.wire.WireError;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -65,7 +67,9 @@ class ProduceHandlerTest {
             BrokerParts.SETTINGS,
             BrokerParts.closedVerifier(),
             clients,
-            new ValidationThreads(Runnable::run, Runnable::run, () -> 0, growth))
+            new ValidationThreads(
+                Runnable::run, Runnable::run, new TenantTurns(Runnable::run, 1), () -> 0, growth),
+            new RecordChecks())
         .handle(request, context, reply);
     cluster.loop.turn();
     return reply;

@@ -11,6 +11,7 @@ import io.dure.broker.quota.QuotaKind;
 import io.dure.broker.request.FakeReply;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Ids;
+import io.dure.broker.request.RecordChecks;
 import io.dure.broker.topic.CreatePartitionsApi;
 import io.dure.broker.topic.CreateTopicsApi;
 import io.dure.broker.topic.DeleteTopicsApi;
@@ -71,7 +72,8 @@ class QuotaHandlersTest {
             BrokerParts.SETTINGS,
             BrokerParts.closedVerifier(),
             new ClientTable(MemoryBudget.unlimited(), cluster::nowMs),
-            BrokerParts.DIRECT_VALIDATION);
+            BrokerParts.DIRECT_VALIDATION,
+            new RecordChecks());
     cluster.limit(QuotaKind.PRODUCE, 10);
 
     ProduceResponseData first =

@@ -8,6 +8,7 @@ import io.dure.broker.coordinator.TransactionVerifier;
 import io.dure.broker.produce.ProduceHandler;
 import io.dure.broker.request.FakeReply;
 import io.dure.broker.request.Ids;
+import io.dure.broker.request.RecordChecks;
 import io.dure.log.producer.VerificationGuard;
 import io.dure.memory.MemoryBudget;
 import io.dure.runtime.clients.ClientTable;
@@ -117,7 +118,8 @@ class TransactionalProduceTest {
             BrokerParts.SETTINGS,
             verifier,
             new ClientTable(MemoryBudget.unlimited(), cluster::nowMs),
-            BrokerParts.DIRECT_VALIDATION)
+            BrokerParts.DIRECT_VALIDATION,
+            new RecordChecks())
         .handle(request, cluster.request(version), reply);
     cluster.loop.turn();
     return reply;
@@ -280,7 +282,8 @@ class TransactionalProduceTest {
             BrokerParts.SETTINGS,
             verifier,
             new ClientTable(MemoryBudget.unlimited(), cluster::nowMs),
-            BrokerParts.DIRECT_VALIDATION);
+            BrokerParts.DIRECT_VALIDATION,
+            new RecordChecks());
     partitions.pendingMarkerAttempts.put(new PartitionId(topic, 0), 1);
     var first = new FakeReply<ProduceResponseData>(ApiKeys.PRODUCE, 12);
     var second = new FakeReply<ProduceResponseData>(ApiKeys.PRODUCE, 12);

@@ -73,6 +73,9 @@ public final class NodeKeys {
           .text(
               "The address of the built-in schema registry's HTTP API (--registry). Without a host,"
                   + " it listens where the listeners do. An address that they do not cover is rejected.");
+  public static final Setting<Boolean> REGISTRY_PRODUCE =
+      KEYS.node("registry.produce.enable", BOOLEAN, "false")
+          .text("Lets the registry's HTTP port write records, with POST /topics/NAME.");
   public static final Setting<String> SCHEMA_REGISTRY_URL =
       KEYS.node("schema.registry.url", PASSWORD)
           .text(

@@ -13,6 +13,7 @@ import static io.dure.config.ValueType.listOf;
 import static io.dure.config.ValueType.oneOf;
 
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * The settings of a topic, with the names, ranges and defaults of Apache Kafka 4.4. Each also
@@ -74,6 +75,10 @@ public final class TopicKeys {
           .synonym("log.cleaner.delete.retention.ms")
           .with(MIRRORED)
           .text("The time to retain tombstones in a compacted topic.");
+  public static final Setting<Boolean> KEY_ID_VALIDATION = idValidation("key");
+  public static final Setting<String> KEY_SUBJECT_STRATEGY = subjectStrategy("key");
+  public static final Setting<Boolean> VALUE_ID_VALIDATION = idValidation("value");
+  public static final Setting<String> VALUE_SUBJECT_STRATEGY = subjectStrategy("value");
   public static final Setting<Boolean> DEAD_LETTER_QUEUE =
       KEYS.topic("errors.deadletterqueue.group.enable", BOOLEAN, "false")
           .withoutSynonym()
@@ -188,6 +193,18 @@ public final class TopicKeys {
                   + " without a value of its own gets three replicas instead of two.");
   public static final Setting<Boolean> PREALLOCATE =
       KEYS.topic("preallocate", BOOLEAN, "false").text("Preallocates the files of new segments.");
+  public static final Setting<String> RECORD_RULE =
+      KEYS.topic(
+              "record.rule",
+              ValueType.string("a CEL expression")
+                  .matching("(?s).{0,1000}", "expected at most 1,000 characters"),
+              "")
+          .withoutSynonym()
+          .with(MIRRORED_IF_SET)
+          .requires(Feature.DURE_VERSION, 5)
+          .text(
+              "A condition that every record must meet, such as value.total >= 0. It enables"
+                  + " validation, which rejects records unless schema.validation is warn.");
   public static final Setting<Boolean> REGISTRY =
       KEYS.topic("registry.enable", BOOLEAN, "false")
           .withoutSynonym()
@@ -239,6 +256,14 @@ public final class TopicKeys {
           .text(
               "The maximum time to retain records before they are deleted. If set to -1,"
                   + " no time limit is applied.");
+  public static final Setting<String> SCHEMA_VALIDATION =
+      KEYS.topic("schema.validation", oneOf("none", "warn", "reject"), "none")
+          .withoutSynonym()
+          .with(MIRRORED_IF_SET)
+          .requires(Feature.DURE_VERSION, 5)
+          .text(
+              "Checks that records have a schema of the topic's subjects, and match it. With warn,"
+                  + " invalid records are stored, and counted for their client.");
   public static final Setting<Integer> SEGMENT_BYTES =
       KEYS.topic("segment.bytes", int32(1 << 20).in("bytes"), 1_073_741_824)
           .synonym("log.segment.bytes", "The maximum size of a single log segment file.")
@@ -290,6 +315,30 @@ public final class TopicKeys {
           .text("The size at which a new segment is rolled. For testing only.");
 
   private TopicKeys() {}
+
+  /** Not mirrored, because the source may check against a registry that stays where it is. */
+  private static Setting<Boolean> idValidation(String part) {
+    return KEYS.topic("confluent." + part + ".schema.validation", BOOLEAN, "false")
+        .withoutSynonym()
+        .requires(Feature.DURE_VERSION, 5)
+        .text(
+            "Rejects a %1$s without a schema ID of the subject TOPIC-%1$s. Its contents are not checked."
+                .formatted(part));
+  }
+
+  private static Setting<String> subjectStrategy(String part) {
+    String byTopic = "io.confluent.kafka.serializers.subject.TopicNameStrategy";
+    return KEYS.topic(
+            "confluent." + part + ".subject.name.strategy",
+            ValueType.string("only the default")
+                .matching(
+                    Pattern.quote(byTopic),
+                    "only subjects that are named after their topic (TopicNameStrategy) are supported"),
+            byTopic)
+        .withoutSynonym()
+        .requires(Feature.DURE_VERSION, 5)
+        .text("How validation finds the subject of a %s.".formatted(part));
+  }
 
   /**
    * Returns whether a mirror copies the setting from its source. The other settings describe the

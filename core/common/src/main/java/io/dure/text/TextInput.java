@@ -13,6 +13,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.CodingErrorAction;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.apache.commons.io.ByteOrderMark;
 import org.apache.commons.io.input.BOMInputStream;
 
@@ -76,6 +77,16 @@ public final class TextInput {
       }
       return decode(bytes);
     }
+  }
+
+  /** Returns whether a range of bytes is well-formed UTF-8. */
+  public static boolean isUtf8(byte[] bytes, int from, int length) {
+    var text = new String(bytes, from, length, UTF_8);
+    if (text.indexOf('\ufffd') < 0) {
+      return true;
+    }
+    byte[] again = text.getBytes(UTF_8);
+    return Arrays.equals(again, 0, again.length, bytes, from, from + length);
   }
 
   /** Returns the text, or fails with the number of the first line that could not be decoded. */

@@ -1,6 +1,7 @@
 package io.dure.text;
 
 import java.time.DateTimeException;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.ZoneId;
@@ -29,14 +30,22 @@ public final class TimeExpression {
    * Returns the time in milliseconds since the Unix epoch, which is never negative.
    *
    * @param text {@code now}; a duration before now, such as {@code 1h} or {@code -1h}; a date,
-   *     which means its start; a date and time with an optional UTC offset; or epoch milliseconds
+   *     {@code today} or {@code yesterday}, which means its start; a date and time with an optional
+   *     UTC offset; or epoch milliseconds
    * @param zone the zone of a date or time without an offset
    * @throws IllegalArgumentException with a message for the user if the text is not a time
    */
   public static long parse(String text, long nowMs, ZoneId zone) {
     String time = text.strip();
-    if (time.equals("now")) {
+    if (time.equalsIgnoreCase("now")) {
       return nowMs;
+    }
+    if (time.equalsIgnoreCase("today") || time.equalsIgnoreCase("yesterday")) {
+      return LocalDate.ofInstant(Instant.ofEpochMilli(nowMs), zone)
+          .minusDays(time.equalsIgnoreCase("today") ? 0 : 1)
+          .atStartOfDay(zone)
+          .toInstant()
+          .toEpochMilli();
     }
     if (EPOCH_MS.matcher(time).matches()) {
       return Long.parseLong(time);
@@ -51,7 +60,7 @@ public final class TimeExpression {
               : nowMs - Units.parseDurationMs(time.startsWith("-") ? time.substring(1) : time));
     } catch (DateTimeException | IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          ("'%s' is not a valid time; use a duration before now (30m, 1h, 7d), a date (2026-01-31),"
+          ("'%s' is not a valid time; use a duration before now (30m, 1h, 7d), a date (2026-01-31, today, yesterday),"
                   + " a date and time (2026-01-31T08:00, 2026-01-31T08:00:00Z), or epoch milliseconds")
               .formatted(text),
           e);

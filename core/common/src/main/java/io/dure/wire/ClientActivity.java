@@ -59,6 +59,9 @@ public interface ClientActivity {
    */
   default void onBatchRejected(Optional<TopicId> topic, String name, WireError error) {}
 
+  /** Counts the records of a batch that do not meet the topic's policy, stored or not. */
+  default void onInvalidRecords(TopicId topic, int records, String reason) {}
+
   /** Counts a successful fetch, which may have found no records. */
   default void onRead(TopicId topic, long bytes) {}
 

@@ -93,7 +93,7 @@ class ConfigurationPageTest {
         .forEach(exempt::add);
     assertThat(Settings.STARTUP)
         .filteredOn(setting -> !exempt.contains(setting))
-        .hasSizeLessThanOrEqualTo(71);
+        .hasSizeLessThanOrEqualTo(72);
   }
 
   private static String page() {

@@ -38,7 +38,7 @@ public record Query(String method, String path, Map<String, String> values, Cons
     return new Query(method, path, Map.copyOf(values));
   }
 
-  Query withUser(ConsoleUser sender) {
+  public Query withUser(ConsoleUser sender) {
     return new Query(method, path, values, sender);
   }
 

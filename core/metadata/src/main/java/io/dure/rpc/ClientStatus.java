@@ -1,10 +1,12 @@
 package io.dure.rpc;
 
+import io.dure.codec.Tag;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -18,7 +20,7 @@ import java.util.stream.Stream;
  * @param throttledMs the time for which quotas have paused the connections
  * @param requestsByKind omits the kinds without requests
  * @param failures the latest kinds of errors, routine ones last
- * @param uses empty unless they were requested
+ * @param uses unless they were requested, only the writes with recent invalid records
  */
 public record ClientStatus(
     Key key,
@@ -114,6 +116,24 @@ public record ClientStatus(
   }
 
   /**
+   * The records that have not matched a topic's schema or rule, whether or not it rejects them.
+   *
+   * @param reason that of the last batch. It may have the names of a record's fields
+   */
+  public record Invalid(long records, String reason, long lastMs) {
+    private static final long RECENT_MS = 3_600_000;
+
+    public boolean isRecent(long nowMs) {
+      return nowMs - lastMs < RECENT_MS;
+    }
+
+    public Invalid plus(Invalid other) {
+      Invalid last = lastMs >= other.lastMs ? this : other;
+      return new Invalid(records + other.records, last.reason, last.lastMs);
+    }
+  }
+
+  /**
    * The use of a topic or a group. Only writes have records, batches and rejections.
    *
    * @param lastMs the last success, which includes a fetch without records; 0 if there was none
@@ -129,7 +149,8 @@ public record ClientStatus(
       long batches,
       long rejected,
       String lastError,
-      long lastErrorMs) {
+      long lastErrorMs,
+      @Tag(0) Optional<Invalid> invalid) {
     /** Replaces the name of a group that the user may not describe. */
     public static final String HIDDEN = "(hidden)";
 
@@ -144,7 +165,16 @@ public record ClientStatus(
 
     public Use hidden() {
       return new Use(
-          kind, HIDDEN, lastMs, bytes, records, batches, rejected, lastError, lastErrorMs);
+          kind,
+          HIDDEN,
+          lastMs,
+          bytes,
+          records,
+          batches,
+          rejected,
+          lastError,
+          lastErrorMs,
+          Optional.empty());
     }
 
     Use plus(Use other) {
@@ -157,7 +187,8 @@ public record ClientStatus(
           batches + other.batches,
           rejected + other.rejected,
           lastErrorMs >= other.lastErrorMs ? lastError : other.lastError,
-          Math.max(lastErrorMs, other.lastErrorMs));
+          Math.max(lastErrorMs, other.lastErrorMs),
+          Stream.concat(invalid.stream(), other.invalid.stream()).reduce(Invalid::plus));
     }
   }
 

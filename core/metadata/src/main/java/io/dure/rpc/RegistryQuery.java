@@ -25,6 +25,11 @@ public sealed interface RegistryQuery {
       Detail detail,
       Optional<SubjectVersion> after)
       implements RegistryQuery {
+    /** Returns a query whose first entries are the live versions of a subject, without texts. */
+    public static ListSchemas versionsOf(String subject) {
+      return new ListSchemas(subject, false, false, Detail.NONE, Optional.empty());
+    }
+
     public ListSchemas after(SubjectVersion position) {
       return new ListSchemas(subjectPrefix, latestOnly, deleted, detail, Optional.of(position));
     }

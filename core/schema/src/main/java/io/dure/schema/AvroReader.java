@@ -3,11 +3,11 @@ package io.dure.schema;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.dure.text.TextInput;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.apache.avro.Schema;
@@ -32,6 +32,21 @@ final class AvroReader {
     new AvroReader(input, output).value(schema);
     if (input.hasRemaining()) {
       throw new DecodingException("the data continues after the last field of the schema");
+    }
+  }
+
+  /** Like {@link #read}, without a result. Text must be UTF-8, and an error names its field. */
+  static void check(Schema schema, ByteBuffer input) throws IOException, DecodingException {
+    JsonOutput output = JsonOutput.discarding();
+    try {
+      read(schema, input, output);
+    } catch (DecodingException e) {
+      String field = output.nextPath();
+      throw field.isEmpty()
+          ? e
+          : new DecodingException(JsonInput.subject(field) + " is invalid: " + e.reason());
+    } finally {
+      var _ = output.finish();
     }
   }
 
@@ -121,7 +136,7 @@ final class AvroReader {
     if (schema.getType() == Schema.Type.INT && value != (int) value) {
       throw new DecodingException("an int has more than 32 bits");
     }
-    Optional<Object> time = AvroScalars.time(schema, value);
+    Optional<Object> time = output.discards() ? Optional.empty() : AvroScalars.time(schema, value);
     if (time.isPresent()) {
       json.writeString(time.get().toString());
     } else {
@@ -139,24 +154,35 @@ final class AvroReader {
   }
 
   private void string(JsonGenerator json, boolean isName) throws IOException, DecodingException {
-    byte[] bytes = bytes(number());
-    var text = new String(bytes, UTF_8);
+    int length = available(number());
+    int at = input.arrayOffset() + input.position();
+    input.position(input.position() + length);
+    boolean isExact =
+        !(output.discards() || output.takesNotes()) || TextInput.isUtf8(input.array(), at, length);
+    if (output.discards() && !isExact) {
+      throw new DecodingException("the text is not UTF-8");
+    }
+    String text = output.discards() && !isName ? "" : new String(input.array(), at, length, UTF_8);
     if (isName) {
       json.writeFieldName(text);
     } else {
       json.writeString(text);
     }
-    if (output.takesNotes() && !Arrays.equals(text.getBytes(UTF_8), bytes)) {
+    if (!isExact) {
       output.noteInexact(text);
     }
   }
 
-  private byte[] bytes(long length) throws DecodingException {
+  private int available(long length) throws DecodingException {
     if (length < 0 || length > input.remaining()) {
       throw new DecodingException(
           "a field declares %d bytes, but %d remain".formatted(length, input.remaining()));
     }
-    var bytes = new byte[(int) length];
+    return (int) length;
+  }
+
+  private byte[] bytes(long length) throws DecodingException {
+    var bytes = new byte[available(length)];
     input.get(bytes);
     return bytes;
   }
@@ -171,6 +197,10 @@ final class AvroReader {
 
   static void writeBytes(Schema schema, byte[] bytes, JsonOutput output)
       throws IOException, DecodingException {
+    if (output.discards()) {
+      output.next().writeNull();
+      return;
+    }
     Optional<BigDecimal> decimal = AvroScalars.decimal(schema, bytes);
     if (decimal.isEmpty()) {
       output.next().writeBinary(bytes);

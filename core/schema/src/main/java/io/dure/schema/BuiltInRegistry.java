@@ -3,7 +3,7 @@ package io.dure.schema;
 import java.util.Optional;
 import java.util.SequencedMap;
 
-/** The schemas of the cluster's own registry, as one user sees them. Both methods block. */
+/** The schemas of the cluster's own registry, as one user sees them. All methods block. */
 public interface BuiltInRegistry {
   /** The result of a lookup. */
   sealed interface Lookup {}
@@ -32,4 +32,7 @@ public interface BuiltInRegistry {
 
   /** Returns the ID of a subject's latest version. Failures are unchecked exceptions. */
   Optional<Integer> latest(String subject);
+
+  /** Returns the versions of a subject. Failures are unchecked exceptions. */
+  SubjectVersions versions(String subject);
 }

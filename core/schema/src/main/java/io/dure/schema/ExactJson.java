@@ -16,12 +16,15 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.BigIntegerNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.dure.schema.budget.WorkBudget;
+import io.dure.text.TextInput;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Optional;
 import java.util.zip.CRC32;
 
 /** Reads and compares the JSON that users write, without losing digits or repeated fields. */
@@ -49,7 +52,7 @@ public final class ExactJson {
   /**
    * Parses one value, or throws an {@link IllegalArgumentException} with a message for the user.
    */
-  static JsonNode parse(String text) {
+  public static JsonNode parse(String text) {
     try (JsonParser parser = MAPPER.createParser(text)) {
       return MAPPER
           .reader(WrittenNumber.factory(parser))
@@ -62,9 +65,72 @@ public final class ExactJson {
     }
   }
 
+  /** Parses a key or value from a position to its end, within the current {@link WorkBudget}. */
+  static JsonNode parseRecord(byte[] data, int start) throws DecodingException {
+    int length = data.length - start;
+    if (!TextInput.isUtf8(data, start, length)) {
+      throw new DecodingException("the data is not UTF-8");
+    }
+    int nodes = 1;
+    for (int at = start; at < data.length; at++) {
+      nodes += data[at] == ',' || data[at] == '[' || data[at] == '{' ? 1 : 0;
+    }
+    WorkBudget.current().spend(nodes + length / 32L);
+    WorkBudget.current().allocate((long) Original.HEAP_PER_NODE * nodes + 4L * length);
+    try {
+      return parse(new String(data, start, length, UTF_8));
+    } catch (IllegalArgumentException _) {
+      // The parser's message quotes the data, which those who see a client's errors may not read.
+      throw new DecodingException("the data is not valid JSON, or repeats a field");
+    }
+  }
+
+  /** Returns why a key or value is not one JSON value; empty if it is. */
+  public static Optional<String> problem(byte[] data) {
+    try {
+      var _ = parseRecord(data, 0);
+      return Optional.empty();
+    } catch (DecodingException e) {
+      return Optional.of(e.reason());
+    }
+  }
+
+  /**
+   * Returns a number that keeps its notation.
+   *
+   * @throws NumberFormatException if the text is not a number
+   */
+  public static JsonNode number(String text) {
+    return new WrittenNumber(text);
+  }
+
   /** Reads the value at the parser's position. Its numbers keep their notation. */
   public static JsonNode read(JsonParser parser) throws IOException {
     return MAPPER.reader(WrittenNumber.factory(parser)).readTree(parser);
+  }
+
+  /** Returns the field with this name, or else the nested one that its dots select. */
+  public static JsonNode member(JsonNode object, String name) {
+    if (object.has(name)) {
+      return object.path(name);
+    }
+    JsonNode member = object;
+    for (String part : name.split("\\.", -1)) {
+      member = member.path(part);
+    }
+    return member;
+  }
+
+  /**
+   * Returns {@link #utf8} of the field that becomes a record's key.
+   *
+   * @throws IllegalArgumentException with a message for the user if it is missing, null or empty
+   */
+  public static byte[] key(JsonNode field, String name) {
+    if (field.isMissingNode() || field.isNull() || "".equals(field.textValue())) {
+      throw new IllegalArgumentException("the field " + name + " has no value for the key");
+    }
+    return utf8(field);
   }
 
   /** Returns the content of a string, or the JSON text of any other value. */

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * The JSON text of one record. Its size is limited, because a few bytes can declare billions of
@@ -51,7 +52,8 @@ final class JsonOutput {
   final WorkBudget budget = WorkBudget.current();
 
   private final StringBuilder text = new StringBuilder();
-  private final JsonGenerator generator = FACTORY.createGenerator(new Text());
+  private final JsonGenerator generator;
+  private final boolean discards;
   private final long maxChars;
   private final boolean takesNotes;
   private final List<Note> notes = new ArrayList<>();
@@ -87,8 +89,33 @@ final class JsonOutput {
    * @param takesNotes whether the record is read for a correction
    */
   JsonOutput(int recordBytes, boolean takesNotes) throws IOException {
+    this(recordBytes, takesNotes, false);
+  }
+
+  private JsonOutput(int recordBytes, boolean takesNotes, boolean discards) throws IOException {
     this.takesNotes = takesNotes;
+    this.discards = discards;
+    generator = FACTORY.createGenerator(discards ? Writer.nullWriter() : new Text());
     maxChars = Math.min(MAX_CHARS, BASE_CHARS + (long) CHARS_PER_BYTE * recordBytes);
+  }
+
+  /** Returns an output that only follows the position. Its writer need not format any value. */
+  static JsonOutput discarding() throws IOException {
+    return new JsonOutput(0, false, true);
+  }
+
+  boolean discards() {
+    return discards;
+  }
+
+  /** Returns the path of the value that is about to be written. */
+  String nextPath() {
+    var keys = new ArrayList<>(position());
+    if (generator.getOutputContext().inArray()) {
+      keys.set(keys.size() - 1, generator.getOutputContext().getEntryCount());
+    }
+    keys.removeIf(Objects::isNull); // a map that has no key yet
+    return JsonInput.path(keys);
   }
 
   /** Returns the generator for the next value, after checking the depth. */
@@ -100,14 +127,14 @@ final class JsonOutput {
 
   /** Writes a float. All NaNs look alike, although their bits may differ. */
   void real(float value) throws IOException {
-    generator.writeNumber(value);
+    generator.writeNumber(discards ? 0 : value);
     if (Float.floatToRawIntBits(value) != Float.floatToIntBits(value)) {
       noteInexact("NaN");
     }
   }
 
   void real(double value) throws IOException {
-    generator.writeNumber(value);
+    generator.writeNumber(discards ? 0 : value);
     if (Double.doubleToRawLongBits(value) != Double.doubleToLongBits(value)) {
       noteInexact("NaN");
     }
@@ -133,6 +160,9 @@ final class JsonOutput {
 
   /** Names the type of the value that was written last, because its JSON does not reveal it. */
   void noteType(String name) {
+    if (discards) {
+      return;
+    }
     String pointer = JsonInput.pointer(position());
     budget.spend(pointer.length() / 16);
     budget.allocate((long) HEAP_PER_CHAR * (pointer.length() + name.length()));

@@ -5,10 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * Converts records with a JSON Schema. They contain JSON text, so the schema is needed only to
@@ -16,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class JsonRecordSchema implements RecordSchema {
   private final SchemaSource source;
-  private final AtomicReference<@Nullable JsonValidation> idle = new AtomicReference<>();
+
+  /** A validator loads parts of its schema on demand, so it is reused only after a whole check. */
+  private final Queue<JsonValidation> idle = new ConcurrentLinkedQueue<>();
 
   JsonRecordSchema(SchemaSource source) {
     this.source = source;
@@ -25,17 +30,38 @@ final class JsonRecordSchema implements RecordSchema {
   @Override
   public byte[] encode(JsonInput input, Payload template, Optional<Original> original)
       throws DecodingException {
-    // A validator loads parts of its schema on demand, so it is reused only after a complete check.
-    JsonValidation validation = idle.getAndSet(null);
-    if (validation == null) {
-      validation = new JsonValidation(source);
-    }
-    Optional<String> problem = validation.problem(input.json());
-    idle.set(validation);
+    validate(input.json());
+    return template.replaceFrom(template.start(), ExactJson.write(input.json()).getBytes(UTF_8));
+  }
+
+  private void validate(JsonNode json) throws DecodingException {
+    JsonValidation validation =
+        Objects.requireNonNullElseGet(idle.poll(), () -> new JsonValidation(source));
+    Optional<String> problem = validation.problem(json);
+    idle.add(validation);
     if (problem.isPresent()) {
       throw new DecodingException(problem.get());
     }
-    return template.replaceFrom(template.start(), ExactJson.write(input.json()).getBytes(UTF_8));
+  }
+
+  @Override
+  public void check(Payload payload) throws DecodingException {
+    validate(ExactJson.parseRecord(payload.data(), payload.start()));
+  }
+
+  @Override
+  public DeclaredType type(Payload prefix) throws DecodingException {
+    return types().getFirst();
+  }
+
+  @Override
+  public List<DeclaredType> types() throws DecodingException {
+    try {
+      JsonNode root = ExactJson.MAPPER.readTree(source.text());
+      return List.of(new JsonDeclaredTypes(root).of(root));
+    } catch (JsonProcessingException e) {
+      throw new DecodingException("the schema is invalid: " + ExactJson.problem(e));
+    }
   }
 
   @Override

@@ -42,6 +42,21 @@ public final class ProtoMessage {
         throws IOException, DecodingException {
       return type.encode(input, template, start(template.data()));
     }
+
+    @Override
+    public void check(Payload payload) throws IOException, DecodingException {
+      ProtobufCheck.check(type.descriptor(), payload.data(), start(payload.data()));
+    }
+
+    @Override
+    public DeclaredType type(Payload prefix) {
+      return ProtobufType.declaredType(type.descriptor());
+    }
+
+    @Override
+    public List<DeclaredType> types() {
+      return List.of(ProtobufType.declaredType(type.descriptor()));
+    }
   }
 
   /**
@@ -114,6 +129,11 @@ public final class ProtoMessage {
             ? SchemaEncoder.of(failure, schema, data)
             : SchemaEncoder.replacing(failure, schema, data, SchemaEncoder.ALL_HEAP_BYTES);
     return encoder.encode(json);
+  }
+
+  /** Returns the encoder of new messages. */
+  public SchemaEncoder encoder() {
+    return SchemaEncoder.of(failure, schema, payload(new byte[0]));
   }
 
   private static Payload payload(byte[] data) {

@@ -75,6 +75,30 @@ final class ProtobufRecordSchema implements RecordSchema {
     return typeOf(body.type()).encode(input, prefix, body.start());
   }
 
+  @Override
+  public void check(Payload payload) throws IOException, DecodingException {
+    try {
+      Body body = bodyWithoutName(payload);
+      ProtobufCheck.check(body.type(), payload.data(), body.start());
+    } catch (InvalidProtocolBufferException _) {
+      throw new DecodingException(ProtobufType.MALFORMED);
+    }
+  }
+
+  @Override
+  public DeclaredType type(Payload prefix) throws IOException, DecodingException {
+    return ProtobufType.declaredType(body(prefix).type());
+  }
+
+  @Override
+  public List<DeclaredType> types() {
+    var all = new ArrayList<>(file.getMessageTypes());
+    for (int i = 0; i < all.size(); i++) {
+      all.addAll(all.get(i).getNestedTypes());
+    }
+    return all.stream().map(ProtobufType::declaredType).toList();
+  }
+
   private Payload withMessage(Payload prefix, String message)
       throws IOException, DecodingException {
     byte[] data = prefix.replaceFrom(prefix.start(), selector(message));
@@ -118,6 +142,12 @@ final class ProtobufRecordSchema implements RecordSchema {
         return new Body(type.get(), at + 3 + length);
       }
     }
+    return bodyWithoutName(payload);
+  }
+
+  private Body bodyWithoutName(Payload payload) throws IOException, DecodingException {
+    byte[] data = payload.data();
+    int at = payload.start();
     if (at == SchemaId.SHORT_PREFIX) {
       var input = CodedInputStream.newInstance(data, at, payload.length());
       return new Body(messageType(input), at + input.getTotalBytesRead());
@@ -158,6 +188,9 @@ final class ProtobufRecordSchema implements RecordSchema {
   /** Reads the length of the path and its indexes. An empty path selects the first message. */
   private Descriptor messageType(CodedInputStream input) throws IOException, DecodingException {
     int length = input.readSInt32();
+    if (length < 0) {
+      throw new DecodingException("the data does not begin with the indexes of a message type");
+    }
     Descriptor type = select(file.getMessageTypes(), length == 0 ? 0 : input.readSInt32());
     for (int i = 1; i < length; i++) {
       type = nested(type, input.readSInt32());

@@ -9,10 +9,12 @@ import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
+import io.dure.schema.DeclaredType.Kind;
 import io.dure.schema.budget.WorkBudget;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -77,6 +79,40 @@ record ProtobufType(Descriptor descriptor, ExtensionRegistry extensions) {
         }) {
       requireDeclared(child);
     }
+  }
+
+  /** Returns the type of a message as {@link ProtobufJson} shows it. */
+  static DeclaredType declaredType(Descriptor message) {
+    return switch (message.getFile().getName()) {
+      case "google/protobuf/timestamp.proto" -> DeclaredType.of(Kind.INSTANT);
+      case "google/protobuf/duration.proto" -> DeclaredType.of(Kind.TEXT);
+      case "google/protobuf/wrappers.proto" -> declaredType(message.findFieldByNumber(1));
+      case "google/protobuf/struct.proto" -> DeclaredType.of(Kind.OTHER);
+      default ->
+          DeclaredType.object(() -> {
+            var members = new LinkedHashMap<String, DeclaredType>();
+            message
+                .getFields()
+                .forEach(it -> members.put(it.getName(), declaredType(it).optional()));
+            return members;
+          });
+    };
+  }
+
+  private static DeclaredType declaredType(FieldDescriptor field) {
+    if (field.isRepeated()) {
+      return DeclaredType.of(Kind.OTHER);
+    }
+    return switch (field.getJavaType()) {
+      case MESSAGE -> declaredType(field.getMessageType());
+      case ENUM ->
+          DeclaredType.oneOf(
+              field.getEnumType().getValues().stream().map(it -> it.getName()).toList());
+      case STRING, BYTE_STRING -> DeclaredType.of(Kind.TEXT);
+      case INT, LONG -> DeclaredType.of(Kind.INTEGER);
+      case FLOAT, DOUBLE -> DeclaredType.of(Kind.NUMBER);
+      case BOOLEAN -> DeclaredType.of(Kind.BOOLEAN);
+    };
   }
 
   static long messageHeapBytes(Descriptor type) {

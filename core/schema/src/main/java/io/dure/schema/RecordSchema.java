@@ -2,6 +2,7 @@ package io.dure.schema;
 
 import io.dure.schema.budget.WorkBudget;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -23,6 +24,15 @@ interface RecordSchema {
 
   /** Converts a key or value to one JSON value. */
   void decode(Payload payload, JsonOutput output) throws IOException, DecodingException;
+
+  /** Fails unless any reader of Confluent's wire format can decode all of the data. */
+  void check(Payload payload) throws IOException, DecodingException;
+
+  /** Returns the type of the data that begins like this. */
+  DeclaredType type(Payload prefix) throws IOException, DecodingException;
+
+  /** Returns all types that a record can have. */
+  List<DeclaredType> types() throws DecodingException;
 
   /** Converts a key or value to JSON text, with a budget that depends on its size. */
   default Text decode(Payload payload, long maxHeapBytes) throws DecodingException {

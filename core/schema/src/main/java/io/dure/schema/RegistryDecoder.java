@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -129,6 +130,41 @@ public final class RegistryDecoder implements SchemaDecoder {
             ? Optional.empty()
             : registry.latest(name + "-" + part.label);
     return ofTopic.or(() -> registry.latest(name)).orElseThrow(() -> missing("subject"));
+  }
+
+  /**
+   * @param has tests whether an ID is that of a version. It accepts any ID of another registry
+   */
+  record Subject(int latestId, Predicate<SchemaId> has) {}
+
+  /** Returns empty if the subject does not exist. */
+  Optional<Subject> subject(String name) throws IOException, DecodingException {
+    if (builtIn.isPresent()) {
+      SubjectVersions versions = builtIn.get().versions(name);
+      return Optional.of(versions)
+          .filter(SubjectVersions::exists)
+          .map(it -> new Subject(it.latestId(), id -> it.find(id).isPresent()));
+    }
+    try {
+      return Optional.of(
+          new Subject(SchemaFetch.fetch(endpoints, timeout, it -> it.latest(name)), _ -> true));
+    } catch (DecodingException.NotRegistered _) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Returns a schema by its ID. May block.
+   *
+   * @throws IllegalArgumentException with a message for the user if it cannot be read
+   */
+  public RegisteredSchema schema(int id) {
+    try {
+      return new RegisteredSchema(
+          entry(new SchemaId(SchemaId.Kind.CONTENT, id, SchemaId.SHORT_PREFIX)));
+    } catch (DecodingException e) {
+      throw new IllegalArgumentException("cannot read schema " + id + ": " + e.reason(), e);
+    }
   }
 
   /** Returns whether the registry is known to lack an ID. May block. */

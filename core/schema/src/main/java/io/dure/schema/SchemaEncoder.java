@@ -162,6 +162,16 @@ public final class SchemaEncoder {
     return entry.map(it -> replacing(failure(part, it.id()), it.schema(), payload, maxHeapBytes));
   }
 
+  /** Returns this encoder for a process that has other uses for its memory. */
+  SchemaEncoder within(long heapBytes) {
+    return new SchemaEncoder(failure, schema, template, original, heapBytes);
+  }
+
+  /** Returns the type of the values that this encoder accepts. */
+  public DeclaredType type() {
+    return attempt(failure, () -> schema.type(template));
+  }
+
   /** Encodes a value. One that equals the original keeps the original's bytes. */
   public byte[] encode(JsonNode json) {
     return encode(json, Map.of());
@@ -217,7 +227,7 @@ public final class SchemaEncoder {
     }
   }
 
-  private static <T> T attempt(String failure, Callable<T> step) {
+  static <T> T attempt(String failure, Callable<T> step) {
     try {
       return step.call();
     } catch (DecodingException e) {

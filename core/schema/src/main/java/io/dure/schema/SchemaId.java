@@ -103,6 +103,11 @@ public record SchemaId(Kind kind, int number, int prefixBytes, Optional<UUID> gu
     return data.get(at + 1) >= '\t' && data.get(at + 2) == 0 && data.get(at + 4) == 0;
   }
 
+  /** Returns the GUID or the number, for a message. */
+  public String text() {
+    return guid.map(UUID::toString).orElseGet(() -> String.valueOf(number));
+  }
+
   /** Returns whether data of this length is just as likely a 64-bit number without a schema. */
   public boolean mayBeNumber(int dataBytes) {
     return prefixBytes == SHORT_PREFIX && dataBytes == Long.BYTES;
@@ -114,7 +119,7 @@ public record SchemaId(Kind kind, int number, int prefixBytes, Optional<UUID> gu
   }
 
   /** Returns whether the ID is in one of Confluent's wire formats, and not in Apicurio's. */
-  boolean isConfluent() {
+  public boolean isConfluent() {
     return guid.isPresent() || prefixBytes == SHORT_PREFIX;
   }
 

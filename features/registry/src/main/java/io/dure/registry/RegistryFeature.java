@@ -23,14 +23,18 @@ import io.dure.metadata.SchemaOrigin;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicOwner;
 import io.dure.registry.core.Requests;
+import io.dure.registry.validation.RegistryChecks;
 import io.dure.rpc.PeerRequest.CallRegistry;
+import io.dure.rpc.RegistryQuery;
 import io.dure.rpc.RegistryRequest;
 import io.dure.rpc.RegistryResponse;
+import io.dure.rpc.RegistryResponse.Failure;
 import io.dure.rpc.RegistryStatus;
 import io.dure.runtime.peer.RequestHandlers;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** The schema registry as a part of the broker. Every broker accepts its requests. */
 public final class RegistryFeature implements BrokerFeature {
@@ -38,12 +42,39 @@ public final class RegistryFeature implements BrokerFeature {
   private final Authorization authorization;
   private final RegistryHost host;
   private final RegistryCall.Parts parts;
+  private final RegistryChecks checks;
 
   public RegistryFeature(BrokerServices broker, ApiHandlers handlers) {
     this.broker = broker;
     authorization = handlers.authorization();
     host = new RegistryHost(broker);
     parts = new RegistryCall.Parts(broker, host, new TopicCreator(broker), new ReadPermits());
+    checks = new RegistryChecks(broker.cluster(), this::read, broker.blocking());
+    handlers.recordChecks().install(checks);
+  }
+
+  /** Returns whether {@code _schemas} is an ordinary topic, such as that of another registry. */
+  private static boolean isBlocked(ClusterImage image) {
+    return image
+        .topic(RegistryTopic.NAME)
+        .filter(it -> TopicOwner.of(image, it.id()) == TopicOwner.NONE)
+        .isPresent();
+  }
+
+  /** Reads the registry for this broker itself. A blocked one has no subjects. */
+  private void read(RegistryQuery query, Consumer<RegistryResponse> done) {
+    if (query instanceof RegistryQuery.ListSchemas && isBlocked(broker.cluster().image())) {
+      done.accept(new RegistryResponse.Page(List.of(), Optional.empty()));
+      return;
+    }
+    var context = RequestContext.ofNode((short) 0, broker.home());
+    var call = new RegistryCall(parts, new RegistryRequest.ReadRegistry(query), context, done);
+    broker.home().execute(call::start);
+  }
+
+  @Override
+  public void onImage() {
+    checks.onImage();
   }
 
   @Override
@@ -95,9 +126,7 @@ public final class RegistryFeature implements BrokerFeature {
    */
   public Optional<RegistryStatus> examine(boolean hasListener) {
     ClusterImage image = broker.cluster().image();
-    Optional<TopicOwner> owner =
-        image.topic(RegistryTopic.NAME).map(it -> TopicOwner.of(image, it.id()));
-    if (hasListener && owner.equals(Optional.of(TopicOwner.NONE))) {
+    if (hasListener && isBlocked(image)) {
       return Optional.of(RegistryStatus.BLOCKED);
     }
     return host.status()
@@ -131,7 +160,49 @@ public final class RegistryFeature implements BrokerFeature {
     Consumer<RegistryResponse> respond =
         response ->
             access.denial(request, response).ifPresentOrElse(rejected, () -> done.accept(response));
-    new RegistryCall(parts, request, context, respond).start();
+    switch (request) {
+      case RegistryRequest.RegisterSchema it when Requests.importedId(it).isEmpty() ->
+          checks.checkVersion(
+              it.subject(),
+              it.schema(),
+              problem ->
+                  context
+                      .loop()
+                      .run(() -> {
+                        if (problem.isPresent()) {
+                          done.accept(new Failure(Failure.INCOMPATIBLE, problem.get()));
+                        } else {
+                          new RegistryCall(parts, request, context, respond).start();
+                        }
+                      }));
+      case RegistryRequest.ReadRegistry(RegistryQuery.TestSchema it) ->
+          new RegistryCall(
+                  parts, request, context, response -> addRule(it, response, context, respond))
+              .start();
+      default -> new RegistryCall(parts, request, context, respond).start();
+    }
+  }
+
+  /** Adds to a verdict that the schema would break its topic's rule. */
+  private void addRule(
+      RegistryQuery.TestSchema test,
+      RegistryResponse response,
+      RequestContext context,
+      Consumer<RegistryResponse> done) {
+    if (!(response instanceof RegistryResponse.Verdict(List<String> problems))) {
+      done.accept(response);
+      return;
+    }
+    checks.checkVersion(
+        test.subject(),
+        test.schema(),
+        problem ->
+            context
+                .loop()
+                .run(() ->
+                    done.accept(
+                        new RegistryResponse.Verdict(
+                            Stream.concat(problems.stream(), problem.stream()).toList()))));
   }
 
   private void handleForwarded(

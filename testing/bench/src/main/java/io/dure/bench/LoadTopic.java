@@ -32,7 +32,8 @@ record LoadTopic(
     Map<Integer, Long> ends = new HashMap<>();
     try (var producer = clients.producer(Map.of("acks", "all", "linger.ms", 0))) {
       for (int partition = 0; partition < partitions; partition++) {
-        var record = new ProducerRecord<byte[], byte[]>(name, partition, null, new byte[1]);
+        // Every topic accepts a tombstone.
+        var record = new ProducerRecord<byte[], byte[]>(name, partition, new byte[1], null);
         ends.put(partition, producer.send(record).get().offset() + 1);
       }
     }

@@ -26,6 +26,8 @@ import picocli.CommandLine.Option;
       Large.class,
       Sizes.class,
       RegistryLoads.class,
+      ValidationLoads.class,
+      LineCommands.class,
       CommandLine.HelpCommand.class
     },
     footer = "%nWithout clients: ./dev bench controller, and ./dev bench micro.",

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -33,18 +34,25 @@ final class ProduceFrames {
 
   private ProduceFrames() {}
 
-  /** The content of a batch. Values are random bytes, or text if the batch is compressed. */
-  record Shape(int records, int recordBytes, CompressionType codec) {
+  /**
+   * The content of a batch. Unless it is given, a value is random bytes, or text if the batch is
+   * compressed.
+   */
+  record Shape(int records, int recordBytes, CompressionType codec, Optional<byte[]> value) {
     /** The records of 1 KB that fit in the Java producer's default batch of 16 KiB. */
     static final Shape FULL_BATCH = new Shape(15, 1_024);
 
     Shape(int records, int recordBytes) {
-      this(records, recordBytes, CompressionType.NONE);
+      this(records, recordBytes, CompressionType.NONE, Optional.empty());
     }
 
     /** Returns records of 1 KB that compress to about the size of the default batch. */
     static Shape compressed(CompressionType codec) {
-      return new Shape(50, 1_024, codec);
+      return new Shape(50, 1_024, codec, Optional.empty());
+    }
+
+    static Shape repeating(byte[] value) {
+      return new Shape(FULL_BATCH.records, value.length, CompressionType.NONE, Optional.of(value));
     }
 
     long valueBytes() {
@@ -72,7 +80,7 @@ final class ProduceFrames {
           } else {
             fillWithText(value, random);
           }
-          return new SimpleRecord(System.currentTimeMillis(), value);
+          return new SimpleRecord(System.currentTimeMillis(), shape.value().orElse(value));
         });
     return MemoryRecords.withRecords(Compression.of(shape.codec()).build(), records);
   }

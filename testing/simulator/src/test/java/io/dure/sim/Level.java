@@ -20,6 +20,7 @@ import io.dure.sim.node.LivenessSimulation;
 import io.dure.sim.node.NodeSimulation;
 import io.dure.sim.queue.QueueSimulation;
 import io.dure.sim.registry.RegistrySimulation;
+import io.dure.sim.registry.ValidationSimulation;
 import io.dure.sim.txn.TxnSimulation;
 import java.util.List;
 
@@ -54,6 +55,7 @@ public record Level(String name, int weight, int patchSeeds, List<Simulation> si
           of("writes", 1, Simulation.of("writes", WriteQueueSimulation::run)),
           of("queues", 2, new QueueSimulation()),
           of("registry", 1, Simulation.of("registry", RegistrySimulation::run)),
+          of("validation", 1, Simulation.of("validation", ValidationSimulation::run)),
           of("mirror", 2, new MirrorSimulation()),
           of("backup", 3, new BackupSimulation()),
           of("tiers", 3, new TiersSimulation()),

@@ -27,6 +27,7 @@ public final class ClusterOptions {
       names = {"-o", "--output"},
       paramLabel = "FORMAT",
       defaultValue = "text",
+      preprocessor = CsvOutput.Format.class,
       description = "Output format: text or json (default: ${DEFAULT-VALUE}).")
   OutputFormat format = OutputFormat.TEXT;
 

@@ -14,7 +14,7 @@ public final class TopicNames {
   @Option(
       names = "--regex",
       description =
-          "Treat NAME as a regular expression for whole topic names. It matches no internal topic.")
+          "Treat each topic as a regular expression for whole names. It matches no internal topic.")
   public boolean isRegex;
 
   /** Returns the given names without duplicates, or the topics that they match as patterns. */

@@ -55,6 +55,11 @@ public final class ClientView {
                 || (!it.isRoutine() && client.lastSeenMs() - it.lastMs() < Failure.QUIET_MS))
         .findFirst()
         .map(it -> rate(client.errors()) + " " + it.error())
+        .or(() ->
+            client.uses().stream()
+                .filter(it -> it.invalid().isPresent())
+                .findFirst()
+                .map(it -> "invalid records in " + it.name()))
         .orElse(client.errors().perSecond() > 0 ? rate(client.errors()) : "-");
   }
 
@@ -90,6 +95,15 @@ public final class ClientView {
         List.of(
             "USE", "NAME", "BYTES", "BYTES/S", "RECORDS", "MEAN BATCH", "REJECTED", "LAST SUCCESS"),
         client.uses().stream().map(ClientView::use));
+    table(
+        out,
+        List.of("TOPIC", "INVALID RECORDS", "LAST", "LAST REASON"),
+        client.uses().stream()
+            .flatMap(use ->
+                use.invalid().stream()
+                    .map(it ->
+                        cells(
+                            Stream.of(use.name(), it.records(), time(it.lastMs()), it.reason())))));
     table(
         out,
         List.of("ERROR", "COUNT", "LAST REQUEST", "TOPIC", "LAST"),

@@ -18,7 +18,8 @@ enum Release {
       "0.6.0",
       "a record of whether a user's two SCRAM credentials are one password",
       "restore points that omit unreadable group offsets or schemas",
-      "a record of the schema registry whose IDs a mirrored or restored topic has");
+      "a record of the schema registry whose IDs a mirrored or restored topic has",
+      "the settings for the validation of records");
 
   private static final Pattern VERSION = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})\\.");
 

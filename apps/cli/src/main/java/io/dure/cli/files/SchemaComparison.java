@@ -1,7 +1,7 @@
 package io.dure.cli.files;
 
+import io.dure.admin.PendingSchemas;
 import io.dure.admin.RegistryClient;
-import io.dure.cli.client.PendingSchemas;
 import io.dure.cli.files.Change.Action;
 import io.dure.rpc.CheckPermissions.Item;
 import io.dure.rpc.ProposedChange;

@@ -65,6 +65,7 @@ final class Examples {
       dure schema register orders order.avsc
       dure schema register orders order.proto --reference money.proto=money
       dure schema check orders order.avsc
+      dure schema scan orders --rule 'value.total >= 0'
       dure schema delete orders-value --version 2
 
       dure group list

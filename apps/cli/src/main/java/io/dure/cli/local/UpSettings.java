@@ -4,6 +4,7 @@ import static io.dure.text.ProgramName.DURE;
 
 import io.dure.cli.terminal.CommandException;
 import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
 import io.dure.config.file.SettingsFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,6 +79,11 @@ final class UpSettings {
       String key = pair.substring(0, equals).strip();
       requireShared(key, "-c " + key);
       arguments.addAll(List.of("-c", pair));
+    }
+    String posts = NodeKeys.REGISTRY_PRODUCE.key();
+    if (pairs.stream().noneMatch(it -> it.strip().startsWith(posts))
+        && file.filter(it -> keys(it).contains(posts)).isEmpty()) {
+      arguments.addAll(List.of("-c", posts + "=true"));
     }
     return arguments;
   }

@@ -4,15 +4,18 @@ import static io.dure.text.ProgramName.DURE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.CsvOutput;
 import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.RestoringTopics;
+import io.dure.cli.client.TopicNames;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.search.RecordFilter;
 import io.dure.search.SearchedRecord.Decoding;
+import io.dure.table.JsonLine;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +25,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -37,14 +41,17 @@ import picocli.CommandLine.Parameters;
     name = "consume",
     mixinStandardHelpOptions = true,
     description =
-        "Read or search the records of topics, optionally as a member of a group or a queue.")
-public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.Known {
+        "Read or search the records of topics, optionally as a member of a group or a queue. -o csv"
+            + " prints a table.")
+public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.Known, CsvOutput {
   /** A fetch that waits at the end of a partition delays the next read from the same broker. */
   static final int TAIL_FETCH_WAIT_MS = 10;
 
   @Mixin ClusterOptions cluster = new ClusterOptions();
   @Mixin ConsumeRangeOptions range = new ConsumeRangeOptions();
   @Mixin ConsumeFilterOptions filters = new ConsumeFilterOptions();
+  @Mixin ConsumeCsvOptions csv = new ConsumeCsvOptions();
+  @Mixin TopicNames patterns = new TopicNames();
 
   @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "Topics to read from.")
   List<String> topics = List.of();
@@ -125,6 +132,14 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
   /** The partitions that end at an open transaction, each with the number of offsets behind it. */
   private final List<String> blocked = new ArrayList<>();
 
+  private boolean isCsv;
+  private volatile boolean isStopped;
+
+  @Override
+  public void useCsv() {
+    isCsv = true;
+  }
+
   @Override
   public RequiredAccess requiredAccess() {
     String inGroup =
@@ -138,7 +153,16 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
   @Override
   public Integer call() throws ExecutionException, InterruptedException {
     range.validate();
+    csv.validate(isCsv);
     RecordFilter filter = filters.filter(range.sinceMs(), range.untilMs());
+    if (patterns.isRegex || topics.stream().anyMatch(it -> it.contains("*"))) {
+      try (Admin admin = cluster.connection().admin()) {
+        topics = patterns.resolve(admin, topics);
+      }
+    }
+    if (range.merges && (group.isPresent() || queue.isPresent())) {
+      throw new CommandException("--merge needs all partitions; remove --group or --queue");
+    }
     if (queue.isPresent()) {
       checkQueueOptions(filter);
       return new QueueSession(cluster, queue.get(), topics.stream().distinct().toList(), range)
@@ -154,12 +178,17 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
           "--group cannot be combined with --partition, --offset, --last, --since or a filter,"
               + " because it would commit records that were not printed; remove --group");
     }
-    ConsumeLoop.Printer printer = printer();
-    var selection = new ConsumeSelection(decoding(), filter);
+    return printWith(printer());
+  }
+
+  /** Passes the selected records to a printer, and returns the exit status. */
+  int printWith(ConsumeLoop.Printer printer) throws InterruptedException {
+    var selection =
+        new ConsumeSelection(decoding(), filters.filter(range.sinceMs(), range.untilMs()));
     Map<String, Object> settings = settings();
     try (var consumer = consumer(settings, uncommitted)) {
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(consumer)));
-      return read(consumer, settings, selection, printer) ? 0 : 1;
+      return read(consumer, settings, selection, printer) && printer.finish() ? 0 : 1;
     } catch (WakeupException stoppedBeforePrinting) {
       return 1;
     } finally {
@@ -167,6 +196,13 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
       warnOfOpenTransactions();
       done.countDown();
     }
+  }
+
+  /**
+   * Returns false if an open transaction has hidden records, or the user has stopped the reading.
+   */
+  boolean isComplete() {
+    return blocked.isEmpty() && !isStopped;
   }
 
   private void checkQueueOptions(RecordFilter filter) {
@@ -207,7 +243,9 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
         exec.get(),
         decoding,
         record ->
-            cluster.json() ? RecordJson.of(record, payload).getBytes(UTF_8) : format.format(record),
+            cluster.json()
+                ? JsonLine.of(record.exported(), payload).getBytes(UTF_8)
+                : format.format(record),
         QueueSession::warn);
   }
 
@@ -231,6 +269,13 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
     settings.put("enable.auto.commit", false);
     range.last.ifPresent(_ -> settings.put("fetch.max.wait.ms", TAIL_FETCH_WAIT_MS));
     group.ifPresent(name -> settings.put("group.id", name));
+    if (range.merges) {
+      settings.put("fetch.max.wait.ms", TAIL_FETCH_WAIT_MS);
+      try (var probe = consumer(settings, true)) {
+        int count = range.partitions(probe, topics.stream().distinct().toList()).size();
+        settings.put("max.partition.fetch.bytes", ConsumeMerge.fetchBytes(count));
+      }
+    }
     return settings;
   }
 
@@ -303,10 +348,18 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
       consumer.assign(partitions);
       range.seek(consumer, partitions);
     }
-    return loop.run(ends);
+    return range.merges
+        ? new ConsumeMerge(consumer, selection, stalls, partitions, ends.orElseThrow())
+            .run(printer, limit)
+        : loop.run(ends);
   }
 
   private ConsumeFormat format(boolean terminal) {
+    if (isCsv
+        && (template.isPresent() || keys || bytes || nullAs.isPresent() || exec.isPresent())) {
+      throw new CommandException(
+          "-o csv cannot be combined with --format, --keys, --bytes, --null or --exec");
+    }
     if (template.isPresent() && (keys || cluster.json())) {
       throw new CommandException("--format cannot be combined with --keys or -o json");
     }
@@ -320,9 +373,13 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
   private ConsumeLoop.Printer printer() {
     TerminalOutput output = TerminalOutput.standard();
     ConsumeFormat format = format(StandardStreams.isOutputTerminal());
+    if (isCsv) {
+      boolean mayWait = (range.hasEnd() || max.isPresent()) && group.isEmpty() && queue.isEmpty();
+      return new ConsumeCsv(csv, mayWait, output, StandardStreams.isOutputTerminal());
+    }
     return record -> {
       if (cluster.json()) {
-        output.line(RecordJson.of(record, payload).getBytes(UTF_8)); // already escaped
+        output.line(JsonLine.of(record.exported(), payload).getBytes(UTF_8)); // already escaped
       } else if (bytes) {
         output.write(format.format(record));
       } else {
@@ -340,6 +397,7 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
     if (done.getCount() == 0) {
       return;
     }
+    isStopped = true;
     consumer.wakeup();
     try {
       done.await(2, TimeUnit.SECONDS);

@@ -62,6 +62,9 @@ final class ConsumeFormat {
 
   /** Returns the text of the record without the final line break, unless the format is exact. */
   byte[] format(ConsumedRecord record) {
+    if (parts.size() == 1) {
+      return parts.getFirst().apply(record);
+    }
     var line = new ByteArrayOutputStream();
     parts.forEach(part -> line.writeBytes(part.apply(record)));
     return line.toByteArray();

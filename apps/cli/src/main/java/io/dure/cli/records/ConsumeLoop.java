@@ -36,6 +36,11 @@ final class ConsumeLoop {
   interface Printer {
     /** Prints a record, and returns false if writing fails. */
     boolean print(ConsumedRecord record);
+
+    /** Prints what was held back, and returns false if writing fails. */
+    default boolean finish() {
+      return true;
+    }
   }
 
   private final Consumer<byte[], byte[]> consumer;

@@ -41,7 +41,7 @@ final class ConsumeRangeOptions {
   @Option(
       names = "--since",
       paramLabel = "TIME",
-      description = "Start at this time, such as 1h, 2026-01-31 or 2026-01-31T08:00.")
+      description = "Start at this time, such as 1h, yesterday, 2026-01-31 or 2026-01-31T08:00.")
   Optional<String> since = Optional.empty();
 
   @Option(
@@ -67,6 +67,13 @@ final class ConsumeRangeOptions {
       description = "Read only records that are written after the command starts.")
   boolean onlyNew;
 
+  @Option(
+      names = "--merge",
+      description =
+          "Print the records of all topics and partitions in the order of their timestamps, and exit"
+              + " at the current end.")
+  boolean merges;
+
   private final long nowMs = System.currentTimeMillis();
 
   void validate() {
@@ -74,8 +81,8 @@ final class ConsumeRangeOptions {
         > 1) {
       throw new CommandException("use only one of --offset, --since and --new");
     }
-    if (onlyNew && (last.isPresent() || until.isPresent())) {
-      throw new CommandException("--last and --until read existing records; remove --new");
+    if (onlyNew && (last.isPresent() || until.isPresent() || merges)) {
+      throw new CommandException("--last, --until and --merge read existing records; remove --new");
     }
     if (stopEarly && until.isEmpty()) {
       throw new CommandException("--stop-early requires --until");
@@ -94,7 +101,7 @@ final class ConsumeRangeOptions {
   }
 
   boolean hasEnd() {
-    return toEnd || last.isPresent() || until.isPresent();
+    return toEnd || merges || last.isPresent() || until.isPresent();
   }
 
   Optional<Long> sinceMs() {

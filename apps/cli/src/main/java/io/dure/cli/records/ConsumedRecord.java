@@ -3,6 +3,7 @@ package io.dure.cli.records;
 import io.dure.search.SearchedRecord;
 import io.dure.search.SearchedRecord.Decoding;
 import io.dure.search.SearchedRecord.RecordHeader;
+import io.dure.table.ExportedRecord;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -21,5 +22,9 @@ record ConsumedRecord(ConsumerRecord<byte[], byte[]> raw, SearchedRecord content
             .forTopic(raw.topic())
             .decode(
                 raw.partition(), raw.offset(), raw.timestamp(), raw.key(), raw.value(), headers));
+  }
+
+  ExportedRecord exported() {
+    return new ExportedRecord(raw.topic(), raw.key(), raw.value(), content);
   }
 }

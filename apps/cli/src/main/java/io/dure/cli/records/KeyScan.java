@@ -1,10 +1,10 @@
 package io.dure.cli.records;
 
+import io.dure.admin.KeyIndex;
+import io.dure.admin.KeyLocation.Extent;
+import io.dure.admin.KeyLocation.Newest;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.terminal.Plural;
-import io.dure.search.KeyIndex;
-import io.dure.search.KeyLocation.Extent;
-import io.dure.search.KeyLocation.Newest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -3,7 +3,9 @@ package io.dure.cli.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.dure.config.TopicKeys;
+import io.dure.schema.DeclaredType;
 import io.dure.schema.ExactJson;
 import io.dure.schema.ProtoMessage;
 import io.dure.schema.RegistryDecoder;
@@ -12,6 +14,7 @@ import io.dure.schema.SchemaEncoder;
 import io.dure.schema.SchemaId;
 import io.dure.schema.SchemaId.HeaderLookup;
 import io.dure.schema.SchemaId.RecordPart;
+import io.dure.schema.TopicEncoder;
 import io.dure.text.DataType;
 import io.dure.text.TextInput;
 import java.nio.ByteBuffer;
@@ -43,11 +46,18 @@ final class ProduceCodec {
   private final Consumer<String> warnings;
   private final boolean namesMessage;
 
+  /** The encoder of the topic's subject, unless an option determines the encoding. */
+  private final Supplier<Optional<TopicEncoder>> ofTopic;
+
+  /**
+   * @param topic the topic whose subject applies; empty for {@code --raw}
+   */
   ProduceCodec(
       RecordPart part,
       DataType type,
       Optional<String> schemaName,
       ProtoOptions protos,
+      Optional<String> topic,
       Supplier<SchemaDecoder> registry,
       Consumer<String> warnings) {
     this.part = part;
@@ -68,6 +78,53 @@ final class ProduceCodec {
           throw new IllegalArgumentException(
               "--%s-schema requires a registry; %s".formatted(part.label, SET_REGISTRY));
         });
+    ofTopic =
+        Once.of(() ->
+            topic
+                .filter(_ -> !converts())
+                .flatMap(it -> withAdvice(() -> TopicEncoder.of(registry.get(), it, part))));
+  }
+
+  private static <T> T withAdvice(Supplier<T> encoding) {
+    try {
+      return encoding.get();
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          e.getMessage() + " (--raw writes records without the topic's schema)", e);
+    }
+  }
+
+  /** Returns whether the data is encoded, by an option or with the topic's schema. */
+  boolean encodes() {
+    return converts() || ofTopic.get().isPresent();
+  }
+
+  private Optional<SchemaEncoder> encoder() {
+    return schema
+        .or(() -> proto.map(ProtoMessage::encoder))
+        .or(() -> ofTopic.get().map(TopicEncoder::latest));
+  }
+
+  /** Returns the type of the JSON that is encoded; empty without a schema. */
+  Optional<DeclaredType> declaredType() {
+    return encoder().map(SchemaEncoder::type);
+  }
+
+  byte[] fromValue(JsonNode json) {
+    Optional<SchemaEncoder> encoder = encoder();
+    return encoder.isPresent() ? encoder.get().encode(json) : fromText(ExactJson.utf8(json));
+  }
+
+  /** Converts the text of a cell, which has no quotes if the schema's type is a string. */
+  byte[] fromString(String text) {
+    return declaredType().filter(it -> it.kind() == DeclaredType.Kind.TEXT).isPresent()
+        ? fromValue(TextNode.valueOf(text))
+        : fromText(text.getBytes(UTF_8));
+  }
+
+  /** Converts the field of a value that becomes the key. */
+  byte[] fromField(JsonNode field, String name) {
+    return fromString(new String(ExactJson.key(field, name), UTF_8));
   }
 
   /** Returns whether an option gives the data another encoding than that of the input. */
@@ -76,10 +133,19 @@ final class ProduceCodec {
   }
 
   byte[] fromText(byte[] text) {
+    return fromText(text, HeaderLookup.NONE);
+  }
+
+  private byte[] forTopic(byte[] data, HeaderLookup headers) {
+    Optional<TopicEncoder> encoder = ofTopic.get();
+    return encoder.isEmpty() ? data : withAdvice(() -> encoder.get().encode(data, headers));
+  }
+
+  private byte[] fromText(byte[] text, HeaderLookup headers) {
     try {
       return converts()
           ? fromText(UTF_8.newDecoder().decode(ByteBuffer.wrap(text)).toString())
-          : text;
+          : forTopic(text, headers);
     } catch (CharacterCodingException e) {
       throw new IllegalArgumentException(TextInput.NOT_UTF_8, e);
     }
@@ -186,6 +252,11 @@ final class ProduceCodec {
 
   /** Converts the fields of a JSON record that describe this part. */
   byte @Nullable [] fromJson(JsonNode record, HeaderLookup headers) {
+    byte[] bytes = convert(record, headers);
+    return bytes == null || !record.has(part.label + "Decoded") ? bytes : forTopic(bytes, headers);
+  }
+
+  private byte @Nullable [] convert(JsonNode record, HeaderLookup headers) {
     String name = part.label + "Decoded";
     JsonNode decoded = record.path(name);
     byte[] bytes = ProduceJson.bytes(record, part.label);
@@ -203,7 +274,7 @@ final class ProduceCodec {
                 .formatted(part.label));
       }
       requireNoNewMeaning(record.path(part.label + "Schema"), bytes, headers);
-      return bytes == null ? null : fromText(bytes);
+      return bytes == null ? null : fromText(bytes, headers);
     }
     JsonNode about = record.path(part.label + "Schema");
     // The checksum makes a schema unnecessary for copying records.

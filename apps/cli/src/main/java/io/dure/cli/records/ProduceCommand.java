@@ -2,6 +2,7 @@ package io.dure.cli.records;
 
 import static io.dure.text.Json.object;
 
+import io.dure.admin.KeyPlacement;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.client.FullTeam;
@@ -11,9 +12,11 @@ import io.dure.cli.client.Topics;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
-import io.dure.search.KeyPlacement;
+import io.dure.config.TopicKeys;
+import io.dure.contract.TopicContract;
 import io.dure.text.Json;
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -37,6 +40,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.RetriableException;
@@ -91,7 +95,10 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
    * @param number the position in the input, starting at 1
    * @param result the record's position in each partition to which it was written
    */
-  private record Sent(long number, CompletableFuture<List<RecordMetadata>> result) {}
+  private record Sent(
+      long number,
+      ProduceRecord.@Nullable Line line,
+      CompletableFuture<List<RecordMetadata>> result) {}
 
   /** The records in input order, followed by an empty {@link Optional} at the end of the input. */
   private final BlockingQueue<Optional<Sent>> pending = new ArrayBlockingQueue<>(MAX_PENDING);
@@ -139,9 +146,9 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
     producerSettings.validate();
     withDeliveryTime = delay.headers(InstantSource.system());
     partitions.validate(input);
-    ProduceInput records = records();
     var settings = cluster.connection().client();
     cluster.connection().requireMajority();
+    ProduceInput records = records();
     Optional<ProducePlacement.Target> existing = Optional.empty();
     try (Admin admin = Admin.create(settings)) {
       var target = new ProduceTopic(admin, topic);
@@ -152,6 +159,7 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
       } else if (topicMissing && partitions.all) {
         throw Topics.missing(admin, List.of(topic));
       }
+      checkFiles(records, target);
       if (delay.isGiven()) {
         target.requireDeliveryTimes(topicMissing, create);
       } else if (topicMissing) {
@@ -204,6 +212,7 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
     try {
       return new ProduceInput(
           input,
+          topic,
           () ->
               registry
                   .decoder(cluster.settings().fromFile(), cluster.connection().registry())
@@ -211,6 +220,36 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
           TerminalOutput.standardError()::line);
     } catch (IllegalArgumentException e) {
       throw new CommandException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Reads the input without sending it, so that an invalid row leaves the topic unchanged. */
+  private void checkFiles(ProduceInput records, ProduceTopic target) throws InterruptedException {
+    if (!records.canBeChecked()) {
+      return;
+    }
+    Optional<TopicContract> contract =
+        target
+            .settings()
+            .filter(it -> !TopicKeys.SCHEMA_VALIDATION.get(it).equals("warn"))
+            .map(TopicKeys.RECORD_RULE::get)
+            .filter(it -> !it.isBlank())
+            .map(it -> TopicContracts.of(cluster.connection().registry(), topic, it))
+            .filter(it -> it.rule().filter(rule -> rule.uses("partition")).isEmpty());
+    try {
+      records.read(
+          InputStream.nullInputStream(),
+          record -> {
+            contract
+                .flatMap(
+                    it -> TopicContracts.check(it, record.candidate(System.currentTimeMillis())))
+                .ifPresent(it -> {
+                  throw new IllegalArgumentException(it.text());
+                });
+            return true;
+          });
+    } catch (IOException e) {
+      throw new CommandException(e.getMessage() + "; no record was written");
     }
   }
 
@@ -273,7 +312,7 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
       KafkaProducer<byte[], byte[]> producer, ProduceRecord record, List<Integer> chosen)
       throws InterruptedException {
     var result = new CompletableFuture<List<RecordMetadata>>();
-    pending.put(Optional.of(new Sent(++recordCount, result)));
+    pending.put(Optional.of(new Sent(++recordCount, record.line(), result)));
     if (failed) {
       result.cancel(false);
       return false;
@@ -372,7 +411,11 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
       resultMs = 0;
       producer.close(Duration.ZERO);
     } catch (ExecutionException e) {
-      tally.rejected(sent.number(), ": " + reason(e));
+      if (e.getCause() instanceof InvalidRecordException invalid) {
+        String where = sent.line() == null ? "record " + sent.number() : sent.line().toString();
+        tally.invalid(where + " was rejected: " + invalid.getMessage());
+      }
+      tally.rejected(sent.number(), tally.hasFailure() ? "" : ": " + reason(e));
     }
   }
 

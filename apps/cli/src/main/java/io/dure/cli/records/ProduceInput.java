@@ -34,6 +34,7 @@ final class ProduceInput {
   }
 
   private static final int MAX_WARNINGS = 100;
+  private static final long MAX_CHECKED_BYTES = 32 << 20;
 
   private final ProduceInputOptions options;
   private final Consumer<String> warnings;
@@ -43,7 +44,6 @@ final class ProduceInput {
   private final ProduceCodec keys;
   private final ProduceCodec values;
   private final Set<String> warned = new HashSet<>();
-  private @Nullable SchemaDecoder registry;
   private boolean separatorWarningShown;
 
   /**
@@ -54,32 +54,34 @@ final class ProduceInput {
    */
   ProduceInput(
       ProduceInputOptions options,
+      String topic,
       Supplier<SchemaDecoder> registrySource,
       Consumer<String> warnings) {
     this.options = options;
     this.warnings = warnings;
-    Supplier<SchemaDecoder> once = () -> registry(registrySource);
+    Supplier<SchemaDecoder> once = Once.of(registrySource);
+    Optional<String> encoded = Optional.of(topic).filter(_ -> !options.raw);
     keys =
         new ProduceCodec(
-            RecordPart.KEY, options.keyType, options.keySchema, options.protos, once, this::warn);
+            RecordPart.KEY,
+            options.keyType,
+            options.keySchema,
+            options.protos,
+            encoded,
+            once,
+            this::warn);
     values =
         new ProduceCodec(
             RecordPart.VALUE,
             options.valueType,
             options.valueSchema,
             options.protos,
+            encoded,
             once,
             this::warn);
     key = options.key.map(text -> text.getBytes(UTF_8)).map(keys::fromText).orElse(null);
     separator = options.separator.map(text -> text.replace("\\t", "\t").getBytes(UTF_8));
     headers = options.headers.stream().map(ProduceInput::header).toList();
-  }
-
-  private SchemaDecoder registry(Supplier<SchemaDecoder> source) {
-    if (registry == null) {
-      registry = source.get();
-    }
-    return registry;
   }
 
   private void warn(String text) {
@@ -107,8 +109,8 @@ final class ProduceInput {
       for (String message : options.messages) {
         byte[] bytes = message.getBytes(UTF_8);
         String location = "message " + ++number;
-        if (!(options.isJson()
-            ? json(new ByteArrayInputStream(bytes), location + ", line ", sink)
+        if (!(options.isStructured()
+            ? structured(new ByteArrayInputStream(bytes), location + ", line ", sink)
             : sink.accept(line(bytes, () -> location)))) {
           return;
         }
@@ -119,25 +121,38 @@ final class ProduceInput {
           return;
         }
       }
-    } else if (options.isJson()) {
-      json(standardInput, "line ", sink);
+    } else if (options.isStructured()) {
+      structured(standardInput, "line ", sink);
     } else {
       lines(new InputLines(standardInput), sink);
     }
   }
 
+  /** Returns whether the input is CSV that can be read twice, and is small enough for that. */
+  boolean canBeChecked() {
+    return options.format == ProduceInputOptions.Format.CSV
+        && !options.files.isEmpty()
+        && options.files.stream().allMatch(Files::isRegularFile)
+        && options.files.stream().mapToLong(it -> it.toFile().length()).sum() <= MAX_CHECKED_BYTES;
+  }
+
   private boolean file(Path file, Sink sink) throws IOException, InterruptedException {
     try (InputStream input = Files.newInputStream(file)) {
-      if (options.isJson()) {
-        return json(input, file + ", line ", sink);
+      if (options.isStructured()) {
+        return structured(input, file + ", line ", sink);
       }
       byte[] value = input.readNBytes(InputLines.MAX_BYTES);
       if (input.read() >= 0) {
         throw new IOException(file + " is " + InputLines.TOO_LARGE);
       }
       return sink.accept(
-          record(null, values.converts() ? asText(file, value) : value, file::toString));
+          record(null, isEncodedText(value) ? asText(file, value) : value, file::toString));
     }
+  }
+
+  /** A file that begins with a zero byte already has a schema ID. */
+  private boolean isEncodedText(byte[] content) {
+    return values.converts() || (content.length > 0 && content[0] != 0 && values.encodes());
   }
 
   /** Returns the content as UTF-8, without the last line ending. */
@@ -161,7 +176,7 @@ final class ProduceInput {
       }
       // A blank line is no number and no JSON value.
       boolean skipped =
-          values.converts() && !options.emptyAsTombstone && new String(line.get(), UTF_8).isBlank();
+          values.encodes() && !options.emptyAsTombstone && new String(line.get(), UTF_8).isBlank();
       if (skipped) {
         warn("blank lines are not written");
       } else if (!sink.accept(line(line.get(), () -> "line " + number))) {
@@ -194,12 +209,28 @@ final class ProduceInput {
       throws IOException {
     try {
       return new ProduceRecord(
-          ownKey == null ? key : keys.fromText(ownKey),
+          ownKey == null ? keyOf(value) : keys.fromText(ownKey),
           options.emptyAsTombstone && value.length == 0 ? null : values.fromText(value),
           headers);
     } catch (IllegalArgumentException e) {
       throw new IOException(location.get() + ": " + e.getMessage(), e);
     }
+  }
+
+  private byte @Nullable [] keyOf(byte[] value) {
+    if (options.keyField.isEmpty()) {
+      return key;
+    }
+    String name = options.keyField.get();
+    return keys.fromField(ExactJson.member(ExactJson.parse(new String(value, UTF_8)), name), name);
+  }
+
+  private boolean structured(InputStream input, String label, Sink sink)
+      throws IOException, InterruptedException {
+    return options.format == ProduceInputOptions.Format.CSV
+        ? new ProduceCsv(options, keys, values, this::warn)
+            .read(input, label, it -> sink.accept(withOptions(it)))
+        : json(input, label, sink);
   }
 
   private boolean json(InputStream input, String label, Sink sink)
@@ -232,10 +263,13 @@ final class ProduceInput {
     return new ProduceRecord(
         key == null ? parsed.key() : key,
         parsed.value(),
-        Stream.concat(parsed.headers().stream(), headers.stream()).toList(),
+        headers.isEmpty()
+            ? parsed.headers()
+            : Stream.concat(parsed.headers().stream(), headers.stream()).toList(),
         parsed.partition(),
         parsed.timestampMs(),
-        key == null ? parsed.origin() : null);
+        key == null ? parsed.origin() : null,
+        parsed.line());
   }
 
   private static int indexOf(byte[] line, byte[] wanted) {

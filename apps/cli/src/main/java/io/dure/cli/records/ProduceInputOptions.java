@@ -15,7 +15,8 @@ final class ProduceInputOptions {
   enum Format {
     TEXT,
     JSON,
-    VALUES
+    VALUES,
+    CSV
   }
 
   @Option(
@@ -28,7 +29,7 @@ final class ProduceInputOptions {
       names = "--file",
       paramLabel = "FILE",
       description =
-          "Write this file as one record, or read records from it with --input json or values."
+          "Write this file as one record, or read records from it with --input json, values or csv."
               + " May be repeated.")
   List<Path> files = List.of();
 
@@ -49,6 +50,12 @@ final class ProduceInputOptions {
   Optional<String> separator = Optional.empty();
 
   @Option(
+      names = "--key-field",
+      paramLabel = "FIELD",
+      description = "Take each key from this column, or this field of a JSON value.")
+  Optional<String> keyField = Optional.empty();
+
+  @Option(
       names = {"-Z", "--empty-as-tombstone"},
       description = "Write empty values as null values.")
   boolean emptyAsTombstone;
@@ -63,8 +70,9 @@ final class ProduceInputOptions {
       names = "--input",
       paramLabel = "FORMAT",
       description =
-          "Input format: text (default), json as printed by consume -o json or kcat -J, or values"
-              + " for one record per JSON value or element of a top-level array.")
+          "Input format: text (default), json as printed by consume -o json or kcat -J, values"
+              + " for one record per JSON value or element of a top-level array, or csv for one per"
+              + " row below a header.")
   Format format = Format.TEXT;
 
   @Option(
@@ -104,18 +112,31 @@ final class ProduceInputOptions {
           "Encode JSON values with this schema. Append #NAME to select a Protobuf message.")
   Optional<String> valueSchema = Optional.empty();
 
-  @Mixin ProtoOptions protos = new ProtoOptions();
+  @Option(
+      names = "--raw",
+      description = "Do not encode with the schemas of the subjects TOPIC-key and TOPIC-value.")
+  boolean raw;
 
-  boolean isJson() {
+  @Mixin ProtoOptions protos = new ProtoOptions();
+  @Mixin ProduceCsvOptions csv = new ProduceCsvOptions();
+
+  /** Returns whether a file or a message can have several records. */
+  boolean isStructured() {
     return format != Format.TEXT;
   }
 
   boolean mayHaveKeys() {
-    return key.isPresent() || separator.isPresent() || format == Format.JSON;
+    return key.isPresent()
+        || separator.isPresent()
+        || keyField.isPresent()
+        || format == Format.JSON
+        || format == Format.CSV;
   }
 
   long largestValueFileBytes() {
-    return isJson() ? 0 : files.stream().mapToLong(file -> file.toFile().length()).max().orElse(0);
+    return isStructured()
+        ? 0
+        : files.stream().mapToLong(file -> file.toFile().length()).max().orElse(0);
   }
 
   void validate() {
@@ -123,14 +144,20 @@ final class ProduceInputOptions {
         > 1) {
       throw new CommandException("use only one of --message, --file and --tombstone");
     }
-    if (separator.isPresent() && (isJson() || tombstone || !files.isEmpty())) {
+    if (separator.isPresent() && (isStructured() || tombstone || !files.isEmpty())) {
       throw new CommandException(
-          "--key-separator cannot be combined with --input json or values, --file or --tombstone;"
-              + " use --key");
+          "--key-separator cannot be combined with --input, --file or --tombstone;"
+              + " use --key or --key-field");
     }
-    if (isJson() && tombstone) {
+    if (isStructured() && tombstone) {
       throw new CommandException("--tombstone reads no input; remove --input");
     }
+    if (keyField.isPresent()
+        && (key.isPresent() || separator.isPresent() || tombstone || format == Format.JSON)) {
+      throw new CommandException(
+          "--key-field cannot be combined with --key, --key-separator, --tombstone or --input json");
+    }
+    csv.validate(format == Format.CSV);
     if (format != Format.JSON && (keepPartitions || keepTimestamps)) {
       throw new CommandException("--keep-partitions and --keep-timestamps require --input json");
     }

@@ -24,7 +24,8 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts an object in the format of {@link RecordJson} or of {@code kcat -J} to a record.
+ * Converts an object in the format of {@link io.dure.table.JsonLine} or of {@code kcat -J} to a
+ * record.
  *
  * <p>A misspelled field is an error, and any other unknown field causes a warning. A timestamp in
  * seconds is rejected, and so is binary data from kcat, which is not valid JSON.
@@ -122,7 +123,7 @@ record ProduceJson(
   }
 
   /** Reads a list of objects, an object, or kcat's list of alternating names and values. */
-  private List<Header> headers(JsonNode json) {
+  List<Header> headers(JsonNode json) {
     String invalid = "\"headers\" must be an array of objects with \"key\" and \"value\"";
     if (json.isValueNode() && !json.isNull()) {
       throw new IllegalArgumentException(invalid);

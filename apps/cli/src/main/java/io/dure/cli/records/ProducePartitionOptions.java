@@ -1,7 +1,7 @@
 package io.dure.cli.records;
 
+import io.dure.admin.KeyPlacement;
 import io.dure.cli.terminal.CommandException;
-import io.dure.search.KeyPlacement;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 

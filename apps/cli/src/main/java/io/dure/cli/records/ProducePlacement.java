@@ -2,16 +2,16 @@ package io.dure.cli.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dure.admin.KeyIndex;
+import io.dure.admin.KeyLocation;
+import io.dure.admin.KeyLocation.Extent;
+import io.dure.admin.KeyLocation.Newest;
+import io.dure.admin.KeyPlacement;
+import io.dure.admin.KeyPlacement.Choice;
+import io.dure.admin.KeyPlacement.Reason;
+import io.dure.admin.KeyPlacement.Warning;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
-import io.dure.search.KeyIndex;
-import io.dure.search.KeyLocation;
-import io.dure.search.KeyLocation.Extent;
-import io.dure.search.KeyLocation.Newest;
-import io.dure.search.KeyPlacement;
-import io.dure.search.KeyPlacement.Choice;
-import io.dure.search.KeyPlacement.Reason;
-import io.dure.search.KeyPlacement.Warning;
 import io.dure.wire.KeyHash;
 import java.io.IOException;
 import java.io.InputStream;

@@ -14,6 +14,7 @@ final class ProduceTally {
   private Optional<String> first = Optional.empty();
   private long acknowledged;
   private long sent;
+  private boolean hasInvalid;
 
   /** A range of record numbers; both ends are inclusive. */
   private record Range(long from, long to) {
@@ -41,6 +42,18 @@ final class ProduceTally {
     } else {
       missing.add(new Range(number, number));
     }
+  }
+
+  /** Reports an invalid record instead of the valid ones that have failed in its batch. */
+  void invalid(String message) {
+    if (!hasInvalid) {
+      hasInvalid = true;
+      first = Optional.of(message);
+    }
+  }
+
+  boolean hasFailure() {
+    return first.isPresent();
   }
 
   long acknowledged() {

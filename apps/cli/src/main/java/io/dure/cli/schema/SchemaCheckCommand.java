@@ -2,8 +2,8 @@ package io.dure.cli.schema;
 
 import static io.dure.text.Json.object;
 
+import io.dure.admin.PendingSchemas;
 import io.dure.admin.RegistryClient;
-import io.dure.cli.client.PendingSchemas;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.rpc.RegistrySchema;
 import java.util.List;

@@ -4,6 +4,7 @@ import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.records.SchemaScanCommand;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
@@ -19,12 +20,14 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "schema",
     mixinStandardHelpOptions = true,
-    description = "List, show, register, check and delete the schemas of the built-in registry.",
+    description =
+        "List, show, register, check and delete the schemas of the built-in registry, and check stored records.",
     subcommands = {
       SchemaCommand.ListAll.class,
       SchemaShowCommand.class,
       SchemaRegisterCommand.class,
       SchemaCheckCommand.class,
+      SchemaScanCommand.class,
       SchemaDeleteCommand.class
     })
 public final class SchemaCommand {

@@ -1,7 +1,7 @@
 package io.dure.cli.schema;
 
+import io.dure.admin.PendingSchemas;
 import io.dure.admin.RegistryClient;
-import io.dure.cli.client.PendingSchemas;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.rpc.RegistryResponse.Entry;

@@ -23,7 +23,15 @@ class UpSettingsTest {
     String file = Files.writeString(directory.resolve("a"), "num.partitions=2").toString();
 
     assertThat(arguments("-c", "create.topics=a:1:1,b:2:1", "--config", file))
-        .containsExactly("--config", file, "-c", "create.topics=a:1:1,b:2:1");
+        .containsExactly(
+            "--config",
+            file,
+            "-c",
+            "create.topics=a:1:1,b:2:1",
+            "-c",
+            "registry.produce.enable=true");
+    assertThat(arguments("-c", "registry.produce.enable=false"))
+        .containsExactly("-c", "registry.produce.enable=false");
   }
 
   @Test

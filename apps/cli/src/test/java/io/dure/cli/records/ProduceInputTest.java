@@ -10,6 +10,7 @@ import io.dure.schema.RegistryDecoder;
 import io.dure.schema.RegistrySettings;
 import io.dure.schema.SchemaDecoder;
 import io.dure.search.SearchedRecord.Decoding;
+import io.dure.table.JsonLine;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.PipedInputStream;
@@ -294,9 +295,10 @@ class ProduceInputTest {
       byte[] order = registry.record("avro");
       var record = new ConsumerRecord<byte[], byte[]>("t", 0, 0, null, order);
       String line =
-          RecordJson.of(
+          JsonLine.of(
               ConsumedRecord.decode(
-                  record, new Decoding(decoder, Optional.empty(), Optional.empty())),
+                      record, new Decoding(decoder, Optional.empty(), Optional.empty()))
+                  .exported(),
               false);
       String changed = line.replace("\"total\":12.34", "\"total\":5");
 
@@ -369,7 +371,7 @@ class ProduceInputTest {
     ProduceInputOptions options = CommandLine.populateCommand(new ProduceInputOptions(), args);
     options.validate();
     var records = new ArrayList<ProduceRecord>();
-    new ProduceInput(options, () -> registry, warnings)
+    new ProduceInput(options, "t", () -> registry, warnings)
         .read(new ByteArrayInputStream(input), records::add);
     return records;
   }

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dure.admin.KeyLocation.Extent;
+import io.dure.admin.KeyLocation.Newest;
 import io.dure.schema.SchemaDecoder;
-import io.dure.search.KeyLocation.Extent;
-import io.dure.search.KeyLocation.Newest;
 import io.dure.wire.KeyHash;
 import java.io.ByteArrayInputStream;
 import java.util.ArrayList;
@@ -197,7 +197,7 @@ class ProducePlacementTest {
             (_, partitions) -> sent.add(partitions),
             messages::add)
         .sendAll(
-            new ProduceInput(options.input, () -> SchemaDecoder.NONE, messages::add),
+            new ProduceInput(options.input, "t", () -> SchemaDecoder.NONE, messages::add),
             new ByteArrayInputStream(input.getBytes(UTF_8)));
     return sent;
   }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.schema.SchemaDecoder;
+import io.dure.table.JsonLine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,7 +89,7 @@ class ProtoOptionsTest {
 
   @Test
   void correctionKeepsThePrefixAndLosesNoField() throws Exception {
-    String printed = RecordJson.of(consume(PREFIX + MESSAGE, option), false);
+    String printed = JsonLine.of(consume(PREFIX + MESSAGE, option).exported(), false);
     String changed = printed.replace("\"id\":42", "\"id\":43");
 
     assertThat(produce(printed, "--input=JSON")).isEqualTo(PREFIX + MESSAGE);
@@ -97,7 +98,7 @@ class ProtoOptionsTest {
     assertThatThrownBy(() -> produce(changed, "--input=JSON"))
         .hasMessageContaining("add --value-proto");
 
-    String newer = RecordJson.of(consume(MESSAGE + "1801", option), false);
+    String newer = JsonLine.of(consume(MESSAGE + "1801", option).exported(), false);
     assertThat(produce(newer, "--input=JSON", option)).isEqualTo(MESSAGE + "1801");
     assertThatThrownBy(
             () -> produce(newer.replace("\"id\":42", "\"id\":43"), "--input=JSON", option))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.schema.SchemaDecoder;
 import io.dure.search.SearchedRecord.Decoding;
+import io.dure.table.JsonLine;
 import io.dure.text.PrintableText;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -69,9 +70,11 @@ class RecordJsonTest {
     var decoded = new SchemaDecoder.Decoded(1, "JSON", "{\"" + text + "\":\"\\\\" + text + "\"}");
 
     String json =
-        RecordJson.of(
+        JsonLine.of(
             ConsumedRecord.decode(
-                record, new Decoding((_, _, _, _) -> decoded, Optional.empty(), Optional.empty())),
+                    record,
+                    new Decoding((_, _, _, _) -> decoded, Optional.empty(), Optional.empty()))
+                .exported(),
             false);
 
     assertThat(PrintableText.isPrintable(json)).as(PrintableText.escape(json)).isTrue();
@@ -79,7 +82,7 @@ class RecordJsonTest {
   }
 
   private static String json(ConsumerRecord<byte[], byte[]> record) {
-    return RecordJson.of(ConsumedRecord.decode(record, Decoding.NONE), false);
+    return JsonLine.of(ConsumedRecord.decode(record, Decoding.NONE).exported(), false);
   }
 
   private static byte[] utf8(String text) {

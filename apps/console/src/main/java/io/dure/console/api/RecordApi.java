@@ -211,7 +211,7 @@ record RecordApi(NodeView nodeView) {
       case Content.Missing _ -> throw new ClusterClient.Rejected(noRecord(partition, offset));
       case Content.TooLarge _ ->
           throw new ClusterClient.Rejected(
-              "the console cannot copy a record larger than %d MiB; use the command line"
+              "the console cannot copy or export a record larger than %d MiB; use the command line"
                   .formatted(Content.MAX_BYTES >> 20));
     };
   }

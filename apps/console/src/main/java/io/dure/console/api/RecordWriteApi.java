@@ -1,36 +1,31 @@
 package io.dure.console.api;
 
+import io.dure.admin.KeyLocation;
+import io.dure.admin.KeyPlacement;
+import io.dure.admin.KeyPlacement.All;
+import io.dure.admin.KeyPlacement.ByKey;
+import io.dure.admin.KeyPlacement.Choice;
+import io.dure.admin.KeyPlacement.Only;
+import io.dure.admin.KeyPlacement.Original;
+import io.dure.admin.KeyPlacement.Search;
 import io.dure.admin.RegistryClient;
-import io.dure.base.NodeId;
 import io.dure.console.access.RecordAccess;
 import io.dure.console.records.KeyLookup;
 import io.dure.console.records.RecordEditor;
 import io.dure.http.Query;
 import io.dure.http.Response;
-import io.dure.log.format.BatchBuilder;
-import io.dure.log.format.LogRecord;
 import io.dure.metadata.SchemaOrigin;
 import io.dure.metadata.TopicImage;
 import io.dure.operations.ClusterClient;
 import io.dure.operations.NodeView;
-import io.dure.operations.PeerConsoles;
 import io.dure.rpc.RecordContent;
 import io.dure.rpc.RecordContent.Header;
 import io.dure.rpc.RegistryQuery;
 import io.dure.rpc.RegistryResponse;
 import io.dure.schema.SchemaId;
 import io.dure.schema.SchemaId.RecordPart;
-import io.dure.search.KeyLocation;
-import io.dure.search.KeyPlacement;
-import io.dure.search.KeyPlacement.All;
-import io.dure.search.KeyPlacement.ByKey;
-import io.dure.search.KeyPlacement.Choice;
-import io.dure.search.KeyPlacement.Only;
-import io.dure.search.KeyPlacement.Original;
-import io.dure.search.KeyPlacement.Search;
 import io.dure.text.JsonWriter;
 import io.dure.wire.KeyHash;
-import io.dure.wire.WireRecords;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -40,10 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
-import org.apache.kafka.common.message.ProduceResponseData;
 
 /** Writes new records and copies of stored records. */
 record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor editor) {
@@ -55,7 +46,7 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
   /**
    * Writes one record. Headers are sent as {@code header.N.key} and {@code header.N.value}, from
    * N=0. A missing value is null. The key and all values are text, or Base64 with {@code
-   * base64=true}.
+   * base64=true}. Text is encoded with the topic's schemas, unless {@code raw=true}.
    */
   Response write(Query query, ClusterClient client) {
     query.requireOnly(
@@ -65,6 +56,7 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
         "value",
         "header.",
         "base64",
+        "raw",
         "keySearch",
         "producer",
         "sequence");
@@ -80,7 +72,7 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
         topic,
         choice(topic, query).orElseGet(ByKey::new),
         search(query),
-        record,
+        encoded(query, topic, record),
         WriteId.of(query));
   }
 
@@ -115,6 +107,7 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
         "partition",
         "key",
         "value",
+        "raw",
         "keySearch",
         "producer",
         "sequence");
@@ -143,6 +136,12 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
       record = editor.edit(query.user(), record, query.given("key"), query.given("value"));
     } catch (IllegalArgumentException e) {
       throw new Query.InvalidQueryException(String.valueOf(e.getMessage()));
+    }
+    // A copy within a topic adds nothing that its consumers have not met.
+    if (!source.id().equals(target.id())
+        || query.given("key").isPresent()
+        || query.given("value").isPresent()) {
+      record = encoded(query, target, record);
     }
     boolean staysInPlace = source.id().equals(target.id()) && record.key().equals(originalKey);
     Choice choice = chosen.orElseGet(() -> staysInPlace ? new Original(index) : new ByKey());
@@ -226,7 +225,7 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
           };
       return new KeyPlacement(List.of(partition), List.of());
     }
-    byte[] key = array(record.key()).orElseThrow();
+    byte[] key = RecordBatches.array(record.key()).orElseThrow();
     var request =
         new KeyPlacement.Request(
             count,
@@ -256,37 +255,25 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
       int partition,
       RecordContent record,
       Optional<WriteId> id) {
-    String name = topic.name() + "-" + partition;
-    NodeId leader =
-        PeerConsoles.leader(nodeView, topic.name(), partition)
-            .orElseThrow(() -> new ClusterClient.Rejected(name + " currently has no leader"));
-    List<LogRecord.Header> headers =
-        record.headers().stream()
-            .map(it -> new LogRecord.Header(it.key(), array(it.value())))
-            .toList();
-    var data = new PartitionProduceData().setIndex(partition);
-    var batch =
-        new BatchBuilder()
-            .add(array(record.key()), array(record.value()), headers, nodeView.wallMs());
-    WireRecords.put(data, id.map(it -> it.build(batch)).orElseGet(batch::build));
-    var request =
-        new ProduceRequestData().setAcks((short) -1).setTimeoutMs(ClusterClient.CHANGE_TIMEOUT_MS);
-    request
-        .topicData()
-        .add(new TopicProduceData().setName(topic.name()).setPartitionData(List.of(data)));
-    ProduceResponseData response =
-        client.send(leader, request, 12, ClusterClient.RESPONSE_TIMEOUT_MS);
-    var result = response.responses().iterator().next().partitionResponses().getFirst();
-    ClusterClient.check(result.errorCode(), result.errorMessage(), name);
+    var result = new RecordBatches(nodeView, client).send(topic, partition, List.of(record), id);
+    String reason =
+        result.recordErrors().isEmpty()
+            ? result.errorMessage()
+            : result.recordErrors().getFirst().batchIndexErrorMessage();
+    ClusterClient.check(result.errorCode(), reason, topic.name() + "-" + partition);
     return new Written(partition, result.baseOffset());
   }
 
-  private static Optional<byte[]> array(Optional<ByteBuffer> field) {
-    return field.map(buffer -> {
-      var bytes = new byte[buffer.remaining()];
-      buffer.get(buffer.position(), bytes);
-      return bytes;
-    });
+  /** Gives a record the schemas of its topic, unless the request asks for its raw bytes. */
+  private RecordContent encoded(Query query, TopicImage topic, RecordContent record) {
+    if (query.flag("raw") || query.flag("base64")) {
+      return record;
+    }
+    try {
+      return editor.encoderFor(query.user(), topic.name()).apply(record);
+    } catch (IllegalArgumentException e) {
+      throw new Query.InvalidQueryException(String.valueOf(e.getMessage()));
+    }
   }
 
   private static Optional<Choice> choice(TopicImage topic, Query query) {

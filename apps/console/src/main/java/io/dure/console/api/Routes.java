@@ -112,6 +112,8 @@ final class Routes {
     get("team", team::one);
     get("topic/schemas", new SchemaApi(node, reader)::ofTopic);
     get("schema", new SchemaApi(node, reader)::version);
+    post("schema/check", (query, client) -> SchemaApi.register(query, client, true));
+    post("schema/register", (query, client) -> SchemaApi.register(query, client, false));
     get("topic/settings", topicActions::settings);
     get("topic/loss", topicActions::previewSetting);
     get("topic/truncate", topicActions::previewTruncation);
@@ -132,6 +134,7 @@ final class Routes {
     get("messages", recordAccess.reading(records::messages));
     get("records", recordAccess.reading(records::page));
     get("record", recordAccess.reading(records::one));
+    get("records/export", recordAccess.reading(new RecordExportApi(node, editor)::export));
     post(
         "messages/producer",
         ofTopic((query, client) -> {

@@ -3,20 +3,35 @@ package io.dure.console.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dure.http.login.ConsoleUser;
+import io.dure.operations.ClusterClient;
 import io.dure.rpc.RecordContent;
 import io.dure.schema.SchemaDecoder;
 import io.dure.schema.SchemaEncoder;
 import io.dure.schema.SchemaId;
 import io.dure.schema.SchemaId.HeaderLookup;
 import io.dure.schema.SchemaId.RecordPart;
+import io.dure.schema.TopicEncoder;
+import io.dure.search.SearchedRecord;
+import io.dure.search.SearchedRecord.Decoding;
+import io.dure.search.SearchedRecord.RecordHeader;
+import io.dure.table.ExportedRecord;
 import java.nio.ByteBuffer;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
-/** Replaces the key or the value of a record, and keeps its schema. Thread-safe. */
+/**
+ * Encodes the records that the console writes, and decodes those that it exports. A corrected key
+ * or value keeps its schema, and any other gets that of its topic. Thread-safe.
+ */
 public final class RecordEditor {
   /** Limits the tree of a text, which is built before its encoding is charged. */
   private static final int MAX_ENCODED_CHARS = 256 << 10;
@@ -42,13 +57,7 @@ public final class RecordEditor {
   public RecordContent edit(
       ConsoleUser user, RecordContent record, Optional<String> key, Optional<String> value) {
     SchemaDecoder decoder = decoders.of(UserDecoders.identity(user));
-    HeaderLookup headers =
-        name ->
-            array(
-                record.headers().reversed().stream()
-                    .filter(header -> header.key().equals(name))
-                    .findFirst()
-                    .flatMap(RecordContent.Header::value));
+    HeaderLookup headers = SearchedRecord.lookup(headersOf(record));
     return new RecordContent(
         key.map(text -> encode(decoder, RecordPart.KEY, record.key(), headers, text))
             .or(record::key),
@@ -68,21 +77,75 @@ public final class RecordEditor {
     if (original == null || SchemaId.of(part, original, headers).isEmpty()) {
       return ByteBuffer.wrap(text.getBytes(UTF_8));
     }
-    if (Math.max(original.length, text.length()) > MAX_ENCODED_CHARS) {
-      throw new IllegalArgumentException(
-          "the console encodes at most 256 KiB; use the command line");
+    return inTurn(
+        Math.max(original.length, text.length()),
+        () ->
+            SchemaEncoder.like(decoder, part, original, headers, MAX_HEAP_BYTES)
+                .orElseThrow(() ->
+                    new IllegalArgumentException(
+                        "the %s has a schema ID, but this broker cannot decode it; check schema.registry.url"
+                            .formatted(part.label)))
+                .encode(text));
+  }
+
+  /**
+   * Returns the function that gives records the schemas of a topic, if it has any. Both may block,
+   * and throw {@link IllegalArgumentException} with a message for the user.
+   */
+  public UnaryOperator<RecordContent> encoderFor(ConsoleUser user, String topic) {
+    SchemaDecoder decoder = decoders.of(UserDecoders.identity(user));
+    Map<RecordPart, Optional<TopicEncoder>> encoders = new EnumMap<>(RecordPart.class);
+    return record -> {
+      HeaderLookup headers = SearchedRecord.lookup(headersOf(record));
+      BiFunction<RecordPart, ByteBuffer, ByteBuffer> encode =
+          (part, data) ->
+              encoders
+                  .computeIfAbsent(part, _ -> TopicEncoder.of(decoder, topic, part, MAX_HEAP_BYTES))
+                  .map(
+                      it -> inTurn(data.remaining(), () -> it.encode(Utils.toArray(data), headers)))
+                  .orElse(data);
+      return new RecordContent(
+          record.key().map(it -> encode.apply(RecordPart.KEY, it)),
+          record.value().map(it -> encode.apply(RecordPart.VALUE, it)),
+          record.headers());
+    };
+  }
+
+  /** Decodes a stored record as {@code dure consume} does. May block. */
+  public ExportedRecord decode(
+      ConsoleUser user, String topic, Position at, Decoding types, RecordContent record) {
+    SchemaDecoder decoder = decoders.of(UserDecoders.identity(user), topic);
+    SchemaDecoder bounded =
+        (part, data, headers, _) -> decoder.decode(part, data, headers, MAX_HEAP_BYTES);
+    byte[] key = array(record.key());
+    byte[] value = array(record.value());
+    return new ExportedRecord(
+        topic,
+        key,
+        value,
+        new Decoding(bounded, types.keyType(), types.valueType())
+            .forTopic(topic)
+            .decode(at.partition(), at.offset(), at.timestampMs(), key, value, headersOf(record)));
+  }
+
+  /** Where a record is stored, and its timestamp. */
+  public record Position(int partition, long offset, long timestampMs) {}
+
+  private static List<RecordHeader> headersOf(RecordContent record) {
+    return record.headers().stream()
+        .map(it -> new RecordHeader(it.key(), array(it.value())))
+        .toList();
+  }
+
+  private ByteBuffer inTurn(int size, Supplier<byte[]> encoder) {
+    if (size > MAX_ENCODED_CHARS) {
+      throw new IllegalArgumentException("a broker encodes at most 256 KiB; use the command line");
     }
     if (!awaitTurn()) {
-      throw new IllegalArgumentException("other records are being encoded; try again");
+      throw new ClusterClient.Rejected(503, "other records are being encoded; try again");
     }
     try {
-      return ByteBuffer.wrap(
-          SchemaEncoder.like(decoder, part, original, headers, MAX_HEAP_BYTES)
-              .orElseThrow(() ->
-                  new IllegalArgumentException(
-                      "the %s has a schema ID, but this broker cannot decode it; check schema.registry.url"
-                          .formatted(part.label)))
-              .encode(text));
+      return ByteBuffer.wrap(encoder.get());
     } finally {
       encoding.release();
     }

@@ -45,7 +45,9 @@ class PreviewerTest {
   private void read(String topic, long ageMs) {
     var one = new ClientStatus.Count(1, 0);
     long atMs = node.wallMs - ageMs;
-    var use = new ClientStatus.Use(ClientStatus.Use.Kind.READ, topic, atMs, one, one, 0, 0, "", 0);
+    var use =
+        new ClientStatus.Use(
+            ClientStatus.Use.Kind.READ, topic, atMs, one, one, 0, 0, "", 0, Optional.empty());
     var key = new ClientStatus.Key("User:etl", "etl-3", "kcat", "10.0.0.1");
     var client =
         new ClientStatus(

@@ -1,7 +1,7 @@
 package io.dure.broker.produce;
 
-import io.dure.broker.produce.RecordValidator.RecordError;
 import io.dure.broker.produce.RecordValidator.Rejection;
+import io.dure.broker.request.RecordError;
 import io.dure.config.TopicKeys;
 import io.dure.log.format.HeaderScan;
 import io.dure.metadata.TopicSettings;
@@ -54,7 +54,7 @@ record DeliveryTimeValidator(OptionalLong retentionMs, boolean appendTime, boole
             (index, timestampMs, value) -> {
               problem(value, timestampMs, nowMs)
                   .ifPresent(text -> errors.add(new RecordError(index, text)));
-              return errors.size() < RecordValidator.MAX_LISTED;
+              return errors.size() < RecordError.MAX_LISTED;
             });
     if (flaw.isPresent()) {
       return rejected("the records cannot be decoded: " + flaw.get(), List.of());

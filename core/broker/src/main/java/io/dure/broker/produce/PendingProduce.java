@@ -4,6 +4,8 @@ import io.dure.broker.request.Allowance;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Ids;
 import io.dure.broker.request.LeaderHints;
+import io.dure.broker.request.RecordChecks;
+import io.dure.broker.request.RecordError;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.metadata.ClusterImage;
@@ -13,6 +15,7 @@ import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.wire.ClientActivity;
 import io.dure.wire.ConnectionSignals;
 import io.dure.wire.WireError;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
@@ -133,6 +136,8 @@ final class PendingProduce {
     private final Optional<TopicImage> known;
     private int records;
     private int bytes;
+    private RecordChecks.Checked checked = RecordChecks.Checked.VALID;
+    private Optional<AppendOutcome.Rejected> objection = Optional.empty();
     private Runnable onResult = () -> {};
 
     private Slot(
@@ -148,6 +153,36 @@ final class PendingProduce {
       bytes = batchBytes;
     }
 
+    void setContents(RecordChecks.Result contents) {
+      if (contents instanceof RecordChecks.Unavailable(String reason)) {
+        // All clients retry this error, without a metadata request.
+        object(WireError.NOT_ENOUGH_REPLICAS, reason);
+      } else if (contents instanceof RecordChecks.Checked found) {
+        checked = found;
+        if (!found.rejected().isEmpty()) {
+          RecordError first = found.rejected().getFirst();
+          object(
+              WireError.INVALID_RECORD,
+              "Record %d of the batch is invalid: %s".formatted(first.index(), first.message()));
+        }
+      }
+    }
+
+    private void object(WireError error, String reason) {
+      objection = Optional.of(new AppendOutcome.Rejected(error, reason, Optional.empty()));
+    }
+
+    /** See {@link Partitions.Batch#objection}. */
+    Optional<AppendOutcome.Rejected> objection() {
+      return objection;
+    }
+
+    private void countInvalid() {
+      if (checked.invalid() > 0) {
+        activity.onInvalidRecords(known.orElseThrow().id(), checked.invalid(), checked.reason());
+      }
+    }
+
     /** Sets the action to run when the batch is committed or rejected. */
     void onResult(Runnable action) {
       onResult = action;
@@ -160,11 +195,18 @@ final class PendingProduce {
               .setLogAppendTimeMs(c.appendTimeMs())
               .setLogStartOffset(c.logStart());
           activity.onBatchCommitted(known.orElseThrow().id(), records, bytes);
+          if (objection.isEmpty()) {
+            countInvalid();
+          }
           onResult.run();
           finishOne();
         }
         case AppendOutcome.Rejected r -> {
           into.setLogStartOffset(r.logStart());
+          if (r.error() == WireError.INVALID_RECORD) {
+            countInvalid();
+            list(checked.rejected());
+          }
           rejected(r.error(), r.reason(), r.where());
         }
       }
@@ -175,17 +217,20 @@ final class PendingProduce {
      * response.
      */
     void rejectedRecords(RecordValidator.Rejection rejection) {
-      int listed =
-          Math.min(rejection.records().size(), Math.max(1, MAX_RECORD_ERRORS - recordErrors));
+      list(rejection.records());
+      rejected(rejection.error(), rejection.reason(), Optional.empty());
+    }
+
+    private void list(List<RecordError> errors) {
+      int listed = Math.min(errors.size(), Math.max(1, MAX_RECORD_ERRORS - recordErrors));
       recordErrors += listed;
-      for (RecordValidator.RecordError each : rejection.records().subList(0, listed)) {
+      for (RecordError each : errors.subList(0, listed)) {
         into.recordErrors()
             .add(
                 new BatchIndexAndErrorMessage()
                     .setBatchIndex(each.index())
                     .setBatchIndexErrorMessage(each.message()));
       }
-      rejected(rejection.error(), rejection.reason(), Optional.empty());
     }
 
     void rejected(WireError error, String reason, Optional<Leadership> leadership) {
@@ -204,7 +249,8 @@ final class PendingProduce {
                         .setLeaderId(leader.leader().value())
                         .setLeaderEpoch(leader.epoch())));
       }
-      if (firstFailure.isEmpty()) {
+      // With acks=0, closing the connection for an objection would lose other records as well.
+      if (firstFailure.isEmpty() && objection.filter(it -> it.error() == error).isEmpty()) {
         firstFailure =
             Optional.of(
                 error

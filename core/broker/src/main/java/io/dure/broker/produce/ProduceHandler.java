@@ -1,11 +1,13 @@
 package io.dure.broker.produce;
 
+import io.dure.base.CheckFailed;
 import io.dure.base.PartitionId;
 import io.dure.broker.coordinator.TransactionVerifier;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Ids;
+import io.dure.broker.request.RecordChecks;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.log.compression.Decompressor;
@@ -61,6 +63,7 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
   private final TransactionVerifier verifier;
   private final ClientTable clients;
   private final ValidationThreads threads;
+  private final RecordChecks checks;
   private final Queue<Decompressor> spareDecompressors = new ConcurrentLinkedQueue<>();
 
   /** The validation queues of each event loop, accessed only by that loop. */
@@ -79,13 +82,15 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
       BrokerSettings settings,
       TransactionVerifier verifier,
       ClientTable clients,
-      ValidationThreads threads) {
+      ValidationThreads threads,
+      RecordChecks checks) {
     this.cluster = cluster;
     this.partitions = partitions;
     this.settings = settings;
     this.verifier = verifier;
     this.clients = clients;
     this.threads = threads;
+    this.checks = checks;
   }
 
   @Override
@@ -245,11 +250,13 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
             context.loop(), loop -> new ValidationQueues(loop, threads, spareDecompressors))
         .validate(
             context,
-            new RecordValidator(batches, rules, nowMs, topic.name(), data.index()),
+            new RecordValidator(batches, rules, nowMs, topic.name(), data.index()).with(checks),
             outcome -> {
               switch (outcome) {
-                case RecordValidator.Accepted(ByteBuffer batch) -> {
+                case RecordValidator.Parked _ -> throw new CheckFailed("a batch is still parked");
+                case RecordValidator.Accepted(ByteBuffer batch, RecordChecks.Result contents) -> {
                   if (tryReserveGrowth(batch.remaining() - receivedBytes, slot)) {
+                    slot.setContents(contents);
                     appends.append(topic, data.index(), batch, slot);
                   }
                 }
@@ -320,6 +327,10 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
         return;
       }
       boolean hasId = BatchFormat.producerId(batch, batch.position()) != BatchFormat.NO_PRODUCER;
+      if (!hasId && slot.objection().isPresent()) {
+        slot.outcome(slot.objection().get());
+        return;
+      }
       plain.add(
           new Partitions.Batch(
               partition,
@@ -327,6 +338,7 @@ public final class ProduceHandler implements Handler<ProduceRequestData, Produce
               -1, // produce requests do not specify a leader epoch
               VerificationGuard.NONE,
               hasId ? Optional.empty() : origin(),
+              slot.objection(),
               deadlineMs,
               slot::outcome));
     }

@@ -1,5 +1,6 @@
 package io.dure.broker.produce;
 
+import io.dure.broker.request.RecordPolicy;
 import io.dure.config.TopicKeys;
 import io.dure.log.format.Recompression;
 import io.dure.metadata.TopicSettings;
@@ -18,6 +19,7 @@ import java.util.Optional;
  *     compression
  * @param maxDecompressedBytes the maximum size of a record in a compressed batch
  * @param deliveryTimes present if records may specify a delivery time
+ * @param policy present if the contents of records are checked
  */
 record ProduceSettings(
     int maxBatchBytes,
@@ -27,7 +29,8 @@ record ProduceSettings(
     boolean requiresKeys,
     Optional<Recompression.Target> compression,
     int maxDecompressedBytes,
-    Optional<DeliveryTimeValidator> deliveryTimes) {
+    Optional<DeliveryTimeValidator> deliveryTimes,
+    Optional<RecordPolicy> policy) {
   /** The codec names, indexed by the codec number in the batch attributes. */
   static final List<String> CODECS = List.of("uncompressed", "gzip", "snappy", "lz4", "zstd");
 
@@ -44,7 +47,8 @@ record ProduceSettings(
             ? Optional.empty()
             : Optional.of(new Recompression.Target(codec, level(topic, codec))),
         topic.get(TopicKeys.MAX_DECOMPRESSED_BYTES),
-        DeliveryTimeValidator.of(topic, appendTime));
+        DeliveryTimeValidator.of(topic, appendTime),
+        RecordPolicy.of(topic));
   }
 
   private static int level(TopicSettings topic, int codec) {

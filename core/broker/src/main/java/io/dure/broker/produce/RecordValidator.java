@@ -1,5 +1,8 @@
 package io.dure.broker.produce;
 
+import io.dure.broker.request.RecordChecks;
+import io.dure.broker.request.RecordError;
+import io.dure.broker.request.RecordPolicy;
 import io.dure.log.compression.Decompressor;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.Recompression;
@@ -24,32 +27,29 @@ import java.util.Optional;
  * after a gzip or lz4 stream, although librdkafka or kafka-python cannot read them.
  */
 final class RecordValidator {
-  /**
-   * The maximum number of invalid records listed. A small compressed batch can contain millions.
-   */
-  static final int MAX_LISTED = 100;
-
   private static final int MAX_ERRORS_IN_SUMMARY = 3;
   private static final long NO_TIMESTAMP = -1;
 
   /** The expansion that is assumed before a batch is decompressed. */
   private static final int USUAL_GROWTH = 4;
 
-  /** The cost of a byte that is also recompressed, or searched for a delivery time. */
+  /** The cost of a byte that is also recompressed, or read for a delivery time or a policy. */
   private static final int SECOND_PASS_WEIGHT = 4;
 
-  /** A rejected record, with its zero-based index in the batch and the reason. */
-  record RecordError(int index, String message) {
-    @Override
-    public String toString() {
-      return "RecordError(batchIndex=" + index + ", message='" + message + "')";
-    }
-  }
+  /** The cost of a step of {@link RecordChecks}. */
+  private static final int STEP_COST = 100;
 
   sealed interface Outcome {}
 
-  /** The batch to append. */
-  record Accepted(ByteBuffer batch) implements Outcome {}
+  /**
+   * The batch is well formed.
+   *
+   * @param contents the result of its {@link RecordChecks}, which is never incomplete
+   */
+  record Accepted(ByteBuffer batch, RecordChecks.Result contents) implements Outcome {}
+
+  /** The validation must be repeated after {@link RecordChecks.BatchCheck#load}. */
+  record Parked(RecordChecks.BatchCheck check) implements Outcome {}
 
   record Rejection(WireError error, String reason, List<RecordError> records) implements Outcome {}
 
@@ -62,6 +62,7 @@ final class RecordValidator {
   private final boolean isCompressed;
   private final boolean needsRecompression;
   private final int weight;
+  private Optional<RecordChecks.BatchCheck> contents = Optional.empty();
   private long cost;
 
   /**
@@ -79,7 +80,26 @@ final class RecordValidator {
     this.isCompressed = BatchFormat.codec(batch, batch.position()) != 0;
     this.needsRecompression =
         rules.compression().isPresent() && Recompression.isNeeded(batch, rules.compression().get());
-    this.weight = needsRecompression || rules.deliveryTimes().isPresent() ? SECOND_PASS_WEIGHT : 1;
+    boolean hasSecondPass =
+        needsRecompression || rules.deliveryTimes().isPresent() || rules.policy().isPresent();
+    this.weight = hasSecondPass ? SECOND_PASS_WEIGHT : 1;
+  }
+
+  /** Adds the checks of the topic's {@link RecordPolicy}, if it has one. */
+  RecordValidator with(RecordChecks checks) {
+    if (rules.policy().isPresent()) {
+      contents = Optional.of(checks.provider().begin(topic, rules.policy().get(), partition));
+    }
+    return this;
+  }
+
+  /** Returns whether the records are decoded with their schemas, at a cost that is unknown. */
+  boolean decodesRecords() {
+    return rules.policy().isPresent() && rules.policy().get().decodes();
+  }
+
+  String topic() {
+    return topic;
   }
 
   int sizeBytes() {
@@ -146,8 +166,17 @@ final class RecordValidator {
     if (rejection.isPresent()) {
       return rejection.get();
     }
+    RecordChecks.Result checked =
+        contents.isPresent()
+            ? contents.get().run(batch, decompressor.decodedBytes())
+            : RecordChecks.Checked.VALID;
+    if (checked instanceof RecordChecks.Incomplete) {
+      return new Parked(contents.orElseThrow());
+    } else if (checked instanceof RecordChecks.Checked done) {
+      cost += STEP_COST * done.steps();
+    }
     BatchFormat.stampCreateTime(batch, batch.position(), findings.newestMs);
-    return needsRecompression ? recompress(decompressor) : new Accepted(batch);
+    return needsRecompression ? recompress(decompressor, checked) : new Accepted(batch, checked);
   }
 
   /** The error codes are Kafka's. No client retries after either of them. */
@@ -168,10 +197,10 @@ final class RecordValidator {
     return Optional.of(new Rejection(error, "The batch is invalid: " + problem, List.of()));
   }
 
-  private Outcome recompress(Decompressor decompressor) {
+  private Outcome recompress(Decompressor decompressor, RecordChecks.Result checked) {
     Recompression.Target target = rules.compression().orElseThrow();
     return Recompression.of(batch, target, limits.maxBatchBytes(), decompressor)
-        .<Outcome>map(Accepted::new)
+        .<Outcome>map(it -> new Accepted(it, checked))
         .orElseGet(() ->
             new Rejection(
                 WireError.MESSAGE_TOO_LARGE,
@@ -209,12 +238,12 @@ final class RecordValidator {
       long checkedMs =
           checksHeader ? BatchFormat.maxTimestamp(batch, batch.position()) : timestampMs;
       if (!hasKey && rules.requiresKeys()) {
-        if (errorCount++ < MAX_LISTED) {
+        if (errorCount++ < RecordError.MAX_LISTED) {
           errors.add(new RecordError(index, missingKey()));
         }
       } else if (hasInvalidTimestampType || isOutOfRange(checkedMs)) {
         hasInvalidTimestamp = true;
-        if (errorCount++ < MAX_LISTED) {
+        if (errorCount++ < RecordError.MAX_LISTED) {
           errors.add(new RecordError(index, invalidTimestamp(index, checkedMs)));
         }
       }

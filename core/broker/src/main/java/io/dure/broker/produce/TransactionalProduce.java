@@ -126,7 +126,17 @@ final class TransactionalProduce {
 
     @Override
     public void write(VerificationGuard guard) {
-      partitions.append(partition, batch, -1, guard, deadlineMs, loop, slot::outcome);
+      var whole =
+          new Partitions.Batch(
+              partition,
+              batch,
+              -1,
+              guard,
+              Optional.empty(),
+              slot.objection(),
+              deadlineMs,
+              slot::outcome);
+      partitions.append(List.of(whole), loop);
     }
 
     @Override

@@ -1,12 +1,14 @@
 package io.dure.broker.produce;
 
 import io.dure.broker.produce.RecordValidator.Outcome;
+import io.dure.broker.produce.RecordValidator.Parked;
 import io.dure.broker.produce.RecordValidator.Rejection;
-import io.dure.broker.request.Allowance;
+import io.dure.broker.request.RecordChecks;
 import io.dure.broker.request.RequestContext;
 import io.dure.log.compression.Decompressor;
 import io.dure.runtime.loop.Loop;
 import io.dure.wire.ConnectionSignals;
+import io.dure.wire.Request;
 import io.dure.wire.WireError;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -33,6 +35,10 @@ import org.slf4j.LoggerFactory;
  *       turns;
  *   <li>on the thread for {@linkplain ValidationThreads#oversized oversized} batches.
  * </ol>
+ *
+ * <p>A batch whose records are decoded with their schemas begins on a thread for {@linkplain
+ * ValidationThreads#contents contents} instead, where tenants take turns. One that needs a response
+ * of the registry waits in its connection's queue, and is then validated again.
  *
  * <p>The queued batches are part of their requests' memory. Confined to the event loop.
  *
@@ -72,7 +78,14 @@ final class ValidationQueues {
               + " batches.",
           List.of());
 
-  private record Job(RecordValidator validator, Allowance allowance, Consumer<Outcome> done) {}
+  private record Job(RecordValidator validator, RequestContext context, Consumer<Outcome> done) {
+    /** The topic stands for the tenant if the client has no user. */
+    String tenant() {
+      return context.principal().equals(Request.ANONYMOUS)
+          ? validator.topic()
+          : context.principal();
+    }
+  }
 
   /** The batches of a connection that are not yet validated. A thread is working on the first. */
   private static final class Backlog {
@@ -107,13 +120,13 @@ final class ValidationQueues {
     ConnectionSignals connection = context.signals();
     if (!backlogs.containsKey(connection)) {
       Optional<Outcome> outcome = tryOnLoop(connection, validator);
-      if (outcome.isPresent()) {
+      if (outcome.isPresent() && !(outcome.get() instanceof Parked)) {
         done.accept(outcome.get());
         return;
       }
     }
     Backlog backlog = backlogs.computeIfAbsent(connection, Backlog::new);
-    backlog.jobs.add(new Job(validator, context.allowance(), done));
+    backlog.jobs.add(new Job(validator, context, done));
     backlog.bytes += validator.sizeBytes();
     if (backlog.bytes >= BACKLOG_BYTES) {
       connection.setBacklogged(true);
@@ -124,7 +137,7 @@ final class ValidationQueues {
   }
 
   private Optional<Outcome> tryOnLoop(ConnectionSignals connection, RecordValidator validator) {
-    if (validator.needsRecompression()) {
+    if (validator.needsRecompression() || validator.decodesRecords()) {
       return Optional.empty(); // a high compression level is slow even for a small batch
     }
     if (!validator.isCompressed()) {
@@ -151,9 +164,17 @@ final class ValidationQueues {
   }
 
   private void startLarge(Backlog backlog) {
+    Job first = backlog.jobs.element();
+    boolean decodes = first.validator().decodesRecords();
     List<RecordValidator> validators =
-        backlog.jobs.stream().limit(TASK_BATCHES).map(Job::validator).toList();
-    start(threads.large(), backlog, with -> validateLarge(validators, with));
+        backlog.jobs.stream()
+            .limit(TASK_BATCHES)
+            .map(Job::validator)
+            .takeWhile(it -> decodes || !it.decodesRecords())
+            .toList();
+    Executor on =
+        decodes ? task -> threads.contents().execute(first.tenant(), task) : threads.large();
+    start(on, backlog, with -> validateLarge(validators, with));
   }
 
   /** Returns the outcomes of the first batches, or none if the very first is oversized. */
@@ -167,6 +188,9 @@ final class ValidationQueues {
       }
       outcomes.add(outcome.get());
       room -= validator.cost();
+      if (outcome.get() instanceof Parked) {
+        break;
+      }
     }
     return outcomes;
   }
@@ -186,7 +210,7 @@ final class ValidationQueues {
       List<Outcome> outcomes = run(task);
       long elapsedNs = threads.nowNs().getAsLong() - startNs;
       loop.execute(() -> {
-        backlog.jobs.element().allowance().countTime(elapsedNs);
+        backlog.jobs.element().context().allowance().countTime(elapsedNs);
         if (outcomes.isEmpty()) {
           startOversized(backlog);
         } else {
@@ -215,13 +239,17 @@ final class ValidationQueues {
 
   private void deliver(Backlog backlog, List<Outcome> outcomes) {
     for (Outcome outcome : outcomes) {
-      // A response can start the connection's next request, which must find this job in the queue.
-      Job job = backlog.jobs.element();
-      job.done().accept(outcome);
-      backlog.jobs.remove();
-      backlog.bytes -= job.validator().sizeBytes();
+      if (!(outcome instanceof Parked)) {
+        // A response can start the connection's next request, which must find this job queued.
+        Job job = backlog.jobs.element();
+        job.done().accept(outcome);
+        backlog.jobs.remove();
+        backlog.bytes -= job.validator().sizeBytes();
+      }
     }
-    if (backlog.jobs.isEmpty()) {
+    if (outcomes.getLast() instanceof Parked(RecordChecks.BatchCheck check)) {
+      check.load(() -> loop.execute(() -> startLarge(backlog)));
+    } else if (backlog.jobs.isEmpty()) {
       backlogs.remove(backlog.connection);
     } else {
       startLarge(backlog);

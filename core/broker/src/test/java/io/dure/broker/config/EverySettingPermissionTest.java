@@ -48,7 +48,9 @@ class EverySettingPermissionTest {
       balance.moves.per.broker replica.copy.bytes.per.second deletion.protection description durability
       share.deliver.later.enable share.retry.delay.ms share.retry.delay.max.ms share.ordering
       errors.deadletterqueue.author max.decompressed.message.bytes share.retention.bytes
-      backup.enable registry.id
+      backup.enable registry.id record.rule schema.validation confluent.key.schema.validation
+      confluent.value.schema.validation confluent.key.subject.name.strategy
+      confluent.value.subject.name.strategy
       """;
 
   @Test

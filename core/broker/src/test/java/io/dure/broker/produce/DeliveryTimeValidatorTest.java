@@ -3,8 +3,8 @@ package io.dure.broker.produce;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.broker.produce.RecordValidator.RecordError;
 import io.dure.broker.produce.RecordValidator.Rejection;
+import io.dure.broker.request.RecordError;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.LogRecord.Header;
 import io.dure.log.format.Recompression;

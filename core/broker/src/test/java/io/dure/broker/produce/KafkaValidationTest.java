@@ -73,7 +73,8 @@ class KafkaValidationTest {
     ByteBuffer frame = ByteBuffer.allocate(batch.limit() + 20).slice(7, batch.limit() + 5);
     frame.put(5, batch, 0, batch.limit()).position(5);
     return switch (new RecordValidator(frame, RULES, 0, "t", 0).validate(decompressor)) {
-      case RecordValidator.Accepted(ByteBuffer stored) ->
+      case RecordValidator.Parked _ -> throw new AssertionError("the topic has no policy");
+      case RecordValidator.Accepted(ByteBuffer stored, _) ->
           new Result(WireError.NONE, BatchFormat.maxTimestamp(stored, stored.position()));
       case RecordValidator.Rejection rejection -> new Result(rejection.error(), -1);
     };

@@ -2,6 +2,7 @@ package io.dure.broker.produce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.broker.request.RecordError;
 import io.dure.log.compression.Decompressor;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.BatchFormat;
@@ -86,7 +87,7 @@ class RecordValidatorTest {
     assertThat(rejection.error()).isEqualTo(WireError.INVALID_RECORD);
     assertThat(rejection.records())
         .containsExactly(
-            new RecordValidator.RecordError(
+            new RecordError(
                 1,
                 "Compacted topic cannot accept message without key in topic partition orders-0."));
   }
@@ -187,9 +188,7 @@ class RecordValidatorTest {
     RecordValidator.Rejection rejection =
         rejected(batch(), Map.of("message.timestamp.before.max.ms", "7000"));
     assertThat(rejection.error()).isEqualTo(WireError.INVALID_TIMESTAMP);
-    assertThat(rejection.records())
-        .extracting(RecordValidator.RecordError::index)
-        .containsExactly(1);
+    assertThat(rejection.records()).extracting(RecordError::index).containsExactly(1);
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.dure.log.format.RawBatches;
 import io.dure.memory.MemoryBudget;
 import io.dure.metadata.Access;
 import io.dure.metadata.TopicSettings;
+import io.dure.runtime.loop.TenantTurns;
 import io.dure.wire.ClientSoftware;
 import io.dure.wire.ConnectionSignals;
 import java.nio.ByteBuffer;
@@ -31,11 +32,17 @@ class ValidationQueuesTest {
 
   private final FakeLoop loop = new FakeLoop();
   private final Queue<Runnable> large = new ArrayDeque<>();
+  private final Queue<Runnable> contents = new ArrayDeque<>();
   private final Queue<Runnable> oversized = new ArrayBlockingQueue<>(1);
   private final ValidationQueues queues =
       new ValidationQueues(
           loop,
-          new ValidationThreads(large::add, this::addOversized, () -> 0, MemoryBudget.unlimited()),
+          new ValidationThreads(
+              large::add,
+              this::addOversized,
+              new TenantTurns(contents::add, 1),
+              () -> 0,
+              MemoryBudget.unlimited()),
           new ArrayDeque<>());
   private final List<String> outcomes = new ArrayList<>();
 

@@ -95,6 +95,16 @@ final class ClientLink implements ClientActivity {
   }
 
   @Override
+  public void onInvalidRecords(TopicId topic, int records, String reason) {
+    long nowMs = table.nowMs();
+    ClientRow into = row;
+    UseCounters use = use(into, into.writes, topic, nowMs);
+    if (use != null && use.onInvalid(records, reason, nowMs)) {
+      table.addReason(into);
+    }
+  }
+
+  @Override
   public void onRead(TopicId topic, long bytes) {
     ClientRow into = row;
     onUsed(into, into.reads, topic, bytes);

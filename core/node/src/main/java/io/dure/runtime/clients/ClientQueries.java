@@ -65,8 +65,14 @@ public record ClientQueries(ClientTable table, LongSupplier wallMs) {
       List<Use> uses =
           query.withUses() || query.readersOf().isPresent()
               ? uses(each.row(), topic, image, now)
-              : List.of();
-      useBytes += uses.stream().mapToLong(it -> 100L + it.name().length()).sum();
+              : invalidWrites(each.row(), image, now);
+      useBytes +=
+          uses.stream()
+              .mapToLong(it ->
+                  100L
+                      + it.name().length()
+                      + (it.invalid().isPresent() ? UseCounters.REASON_BYTES : 0))
+              .sum();
       listed.add(each.status().with(each.status().failures(), uses));
     }
     // A user without rows may have been evicted, so the unnamed rest always counts.
@@ -96,7 +102,9 @@ public record ClientQueries(ClientTable table, LongSupplier wallMs) {
     }
     return switch (scope) {
       case ACTIVE -> row.connections > 0 || now.ms() - row.lastMs < ListClients.ACTIVE_MS;
-      case FAILING -> row.errors.values().stream().anyMatch(it -> it.isFailing(now.ms()));
+      case FAILING ->
+          row.errors.values().stream().anyMatch(it -> it.isFailing(now.ms()))
+              || row.writes.values().stream().anyMatch(it -> it.hasRecentInvalid(now.ms()));
       case PREVIOUS_PASSWORD ->
           image
               .credentials()
@@ -108,6 +116,17 @@ public record ClientQueries(ClientTable table, LongSupplier wallMs) {
               .isPresent();
       case ALL -> true;
     };
+  }
+
+  private static List<Use> invalidWrites(ClientRow row, ClusterImage image, Now now) {
+    List<Use> uses = new ArrayList<>();
+    row.writes.forEach((id, use) -> {
+      if (use.hasRecentInvalid(now.ms())) {
+        image.topic(id).ifPresent(it -> uses.add(use.report(Use.Kind.WRITE, it.name(), now)));
+      }
+    });
+    uses.sort(Use.BY_NAME);
+    return uses;
   }
 
   /** Omits the topics that have been deleted. */

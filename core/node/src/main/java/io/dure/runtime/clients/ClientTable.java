@@ -183,6 +183,14 @@ public final class ClientTable {
     return present == null ? fresh : present;
   }
 
+  /** Charges the reason for a row's invalid records in one topic. */
+  synchronized void addReason(ClientRow row) {
+    if (!row.isEvicted) {
+      charge(row, UseCounters.REASON_BYTES);
+      evictExcess();
+    }
+  }
+
   /** Returns null if the row has a quarter of the table, although it has dropped its idle uses. */
   synchronized <K> @Nullable UseCounters addUse(ClientRow row, Map<K, UseCounters> uses, K key) {
     UseCounters use = uses.get(key);
@@ -213,7 +221,7 @@ public final class ClientTable {
       if (use.lastAttemptMs() < nowMs - ListClients.ACTIVE_MS) {
         uses.remove(key);
         row.owner.forget(use.lastAttemptMs());
-        charge(row, -sizeOfUse(key));
+        charge(row, -sizeOfUse(key) - (use.hasReason() ? UseCounters.REASON_BYTES : 0));
       }
     });
   }

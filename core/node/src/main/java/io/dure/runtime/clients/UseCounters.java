@@ -1,10 +1,16 @@
 package io.dure.runtime.clients;
 
+import io.dure.rpc.ClientStatus.Invalid;
 import io.dure.rpc.ClientStatus.Use;
 import io.dure.wire.WireError;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** A client's reads or writes of one topic, or its use of one group. Thread-safe. */
 final class UseCounters {
+  private static final int MAX_REASON_CHARS = 300;
+  static final int REASON_BYTES = 100 + 2 * MAX_REASON_CHARS;
+
   private static final int BYTES = 0;
   private static final int RECORDS = 1;
   private static final int BATCHES = 2;
@@ -15,6 +21,9 @@ final class UseCounters {
   private volatile long lastMs = NEVER;
   private volatile long lastErrorMs = NEVER;
   private volatile String lastError = "";
+
+  /** Its time is monotonic. */
+  private volatile @Nullable Invalid invalid;
 
   UseCounters(long nowMs) {
     meter = new Meter(REJECTED + 1, nowMs);
@@ -40,6 +49,23 @@ final class UseCounters {
     meter.add(REJECTED, 1);
   }
 
+  /** Returns whether these are the first invalid records. */
+  synchronized boolean onInvalid(int records, String reason, long nowMs) {
+    Invalid before = invalid;
+    String shortened = reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS));
+    invalid = new Invalid(records + (before == null ? 0 : before.records()), shortened, nowMs);
+    return before == null;
+  }
+
+  boolean hasReason() {
+    return invalid != null;
+  }
+
+  boolean hasRecentInvalid(long nowMs) {
+    Invalid last = invalid;
+    return last != null && last.isRecent(nowMs);
+  }
+
   long lastAttemptMs() {
     return Math.max(lastMs, lastErrorMs);
   }
@@ -54,6 +80,8 @@ final class UseCounters {
         meter.total(BATCHES),
         meter.total(REJECTED),
         lastError,
-        lastErrorMs == NEVER ? 0 : now.toWallMs(lastErrorMs));
+        lastErrorMs == NEVER ? 0 : now.toWallMs(lastErrorMs),
+        Optional.ofNullable(invalid)
+            .map(it -> new Invalid(it.records(), it.reason(), now.toWallMs(it.lastMs()))));
   }
 }

@@ -84,6 +84,23 @@ class EveryTopicSettingTest {
               "topicsOfADeletedRegistryAreNotDecodedWithItsSuccessor"),
           tested("restore.window.ms", "TopicRestoreTest", "deletedTopicIsErasedWhenItsWindowEnds"),
           tested(DURABILITY, "UnflushedRecordsTest", "recordsAreCommittedBeforeFlush"),
+          tested(
+              "schema.validation", "ValidationIT", "warningsNameTheClientAndScanFindsTheRecords"),
+          tested("record.rule", "ValidationIT", "producersSeeTheReasonAndContinue"),
+          tested(
+              "confluent.key.schema.validation", "ValidationIT", "confluentSettingsCheckOnlyTheId"),
+          tested(
+              "confluent.value.schema.validation",
+              "ValidationIT",
+              "confluentSettingsCheckOnlyTheId"),
+          tested(
+              "confluent.key.subject.name.strategy",
+              "ValidationIT",
+              "confluentSettingsCheckOnlyTheId"),
+          tested(
+              "confluent.value.subject.name.strategy",
+              "ValidationIT",
+              "confluentSettingsCheckOnlyTheId"),
           noEffect("file.delete.delay.ms"),
           noEffect("flush.messages"),
           noEffect("flush.ms"),
@@ -190,6 +207,12 @@ class EveryTopicSettingTest {
                     Stream.of(
                         DURABILITY,
                         "backup.enable",
+                        "confluent.key.schema.validation",
+                        "confluent.key.subject.name.strategy",
+                        "confluent.value.schema.validation",
+                        "confluent.value.subject.name.strategy",
+                        "record.rule",
+                        "schema.validation",
                         "deletion.protection",
                         "description",
                         "registry.enable",

@@ -9,8 +9,11 @@ import io.dure.http.HttpLogin;
 import io.dure.http.HttpLogin.Admission;
 import io.dure.http.HttpReply;
 import io.dure.http.OriginCheck;
+import io.dure.http.Query;
+import io.dure.http.RecordPosts;
 import io.dure.http.RequestThreads;
 import io.dure.http.Response;
+import io.dure.http.login.Accounts;
 import io.dure.http.login.ConsoleUser;
 import io.dure.rpc.RegistryResponse.Failure;
 import io.dure.rpc.RegistrySchema;
@@ -21,9 +24,12 @@ import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,22 +54,34 @@ public final class RegistryGateway implements AutoCloseable {
   private static final int MAX_BODY_BYTES = 4 * RegistrySchema.MAX_BYTES;
 
   private static final long MAX_WAIT_MS = 20_000;
+  private static final Pattern TOPIC_PATH = Pattern.compile("/topics/([^/]+)/?");
 
   private final HttpListener listener;
   private final OriginCheck names;
   private final Optional<HttpLogin> login;
   private final Function<ConsoleUser, RegistryBroker> brokers;
+  private final Optional<RecordPosts> posts;
+  private final Optional<Accounts> accounts;
   private final RequestThreads threads = new RequestThreads();
   private final Semaphore permits = new Semaphore(MAX_CONCURRENT_REQUESTS, true);
   private final KeptConnections connections = new KeptConnections();
+
+  /** Posts wait for their commit, and must not keep serializers from their schemas meanwhile. */
+  private final Semaphore postPermits = new Semaphore(MAX_CONCURRENT_REQUESTS, true);
 
   /**
    * Binds the port and starts to serve.
    *
    * @param settings of which the write policy and the public URLs do not apply
+   * @param posts empty if the port does not write records
    */
-  public RegistryGateway(ConsoleSettings settings, Function<ConsoleUser, RegistryBroker> brokers)
+  public RegistryGateway(
+      ConsoleSettings settings,
+      Function<ConsoleUser, RegistryBroker> brokers,
+      Optional<RecordPosts> posts)
       throws IOException {
+    this.posts = posts;
+    this.accounts = settings.login().map(ConsoleSettings.Login::accounts);
     this.brokers = brokers;
     this.listener = HttpListener.bind(settings.address(), settings.fallbackPorts(), settings.tls());
     this.names = new OriginCheck(settings.address().host(), settings.hosts(), List.of());
@@ -137,11 +155,20 @@ public final class RegistryGateway implements AutoCloseable {
     byte[] start = read(exchange, SMALL_BODY_BYTES + 1);
     boolean isLarge = start.length > SMALL_BODY_BYTES;
     int count = isLarge ? LARGE_BODY_PERMITS : 1;
-    if (!threads.acquire(permits, count, MAX_WAIT_MS)) {
+    Matcher topic =
+        TOPIC_PATH.matcher(Objects.requireNonNullElse(exchange.getRequestURI().getPath(), ""));
+    Semaphore slots = topic.matches() ? postPermits : permits;
+    if (!threads.acquire(slots, count, MAX_WAIT_MS)) {
       throw new RegistryError(50301, "too many concurrent requests; try again in a moment");
     }
     try {
       byte[] body = isLarge ? withRest(start, exchange) : start;
+      if (topic.matches()) {
+        Response response = post(exchange, topic.group(1), user, body);
+        beginResponse(exchange);
+        HttpReply.send(exchange, response);
+        return;
+      }
       Object result =
           RegistryRoutes.handle(
               exchange.getRequestMethod(), exchange.getRequestURI(), body, brokers.apply(user));
@@ -151,7 +178,27 @@ public final class RegistryGateway implements AutoCloseable {
         send(exchange, 200, result);
       }
     } finally {
-      permits.release(count);
+      slots.release(count);
+    }
+  }
+
+  private Response post(HttpExchange exchange, String topic, ConsoleUser user, byte[] body) {
+    if (!exchange.getRequestMethod().equals("POST")) {
+      throw new RegistryError(405, "a topic supports only POST; read it with a Kafka client");
+    }
+    RecordPosts writer =
+        posts.orElseThrow(() ->
+            new RegistryError(
+                Failure.FORBIDDEN,
+                "this port does not write records; start the broker with registry.produce.enable=true"));
+    String type =
+        Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Content-Type"), "");
+    String parameters = Objects.requireNonNullElse(exchange.getRequestURI().getRawQuery(), "");
+    try {
+      return writer.post(
+          topic, type, Query.of("POST", "", parameters, "").withUser(user), body, accounts);
+    } catch (Query.InvalidQueryException e) {
+      throw new RegistryError(400, String.valueOf(e.getMessage()));
     }
   }
 
@@ -167,8 +214,8 @@ public final class RegistryGateway implements AutoCloseable {
     if (start.length + rest.length > MAX_BODY_BYTES) {
       throw new RegistryError(
           Failure.TOO_LARGE,
-          "the request is too large; a schema may have up to %d bytes"
-              .formatted(RegistrySchema.MAX_BYTES));
+          "the request exceeds %d bytes; a schema may have up to %d bytes"
+              .formatted(MAX_BODY_BYTES, RegistrySchema.MAX_BYTES));
     }
     byte[] body = Arrays.copyOf(start, start.length + rest.length);
     System.arraycopy(rest, 0, body, start.length, rest.length);

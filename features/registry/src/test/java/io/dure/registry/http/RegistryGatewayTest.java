@@ -76,7 +76,8 @@ class RegistryGatewayTest {
                 request -> {
                   senders.add(user.kafkaPrincipal() + " " + user.host());
                   return broker.apply(request);
-                });
+                },
+            Optional.empty());
     resources.add(gateway);
     port = gateway.listener().address().port();
   }

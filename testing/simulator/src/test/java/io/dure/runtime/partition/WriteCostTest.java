@@ -78,7 +78,14 @@ class WriteCostTest {
   private Batch batch(PartitionId partition, ByteBuffer bytes) {
     long deadlineMs = cluster.sim(LEADER).clock().nowMs() + 10_000;
     return new Batch(
-        partition, bytes, -1, VerificationGuard.NONE, Optional.empty(), deadlineMs, outcomes::add);
+        partition,
+        bytes,
+        -1,
+        VerificationGuard.NONE,
+        Optional.empty(),
+        Optional.empty(),
+        deadlineMs,
+        outcomes::add);
   }
 
   private void awaitCommits() {

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class RegistrySimulationTest {
   private static final int SOAK_SEEDS = 100;
+  private static final int VALIDATION_SEEDS = 30;
 
   @Test
   @Tag("seeds")
@@ -19,5 +20,16 @@ class RegistrySimulationTest {
             assertDoesNotThrow(
                 () -> RegistrySimulation.run(seed, Trace.DISCARD),
                 "./dev sim --level registry --seed " + seed));
+  }
+
+  @Test
+  @Tag("seeds")
+  void topicsStoreOnlyValidRecordsForEverySeed() {
+    Seeds.fromProperties(VALIDATION_SEEDS)
+        .limit(Seeds.scaled(VALIDATION_SEEDS))
+        .forEach(seed ->
+            assertDoesNotThrow(
+                () -> ValidationSimulation.run(seed, Trace.DISCARD),
+                "./dev sim --level validation --seed " + seed));
   }
 }

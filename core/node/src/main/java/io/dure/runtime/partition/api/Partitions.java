@@ -44,6 +44,9 @@ public interface Partitions {
    * @param origin present for a client's batch without a producer ID, whose retry a leader could
    *     not recognize. A planned change of leader neither rejects such a batch nor changes its
    *     place among those of its producer, because a former leader forwards it
+   * @param objection present if the contents of an idempotent producer's batch must not be
+   *     appended. It is the outcome unless the log already has the batch, whose retry must still
+   *     succeed
    * @param deadlineMs the monotonic time (see {@link io.dure.base.Clock#nowMs}) at which the append
    *     times out
    * @param done receives the outcome when the records are committed or rejected
@@ -54,10 +57,11 @@ public interface Partitions {
       int leaderEpoch,
       VerificationGuard guard,
       Optional<WriteQueue.Origin> origin,
+      Optional<AppendOutcome.Rejected> objection,
       long deadlineMs,
       Consumer<AppendOutcome> done) {
     public Batch withDone(Consumer<AppendOutcome> other) {
-      return new Batch(partition, bytes, leaderEpoch, guard, origin, deadlineMs, other);
+      return new Batch(partition, bytes, leaderEpoch, guard, origin, objection, deadlineMs, other);
     }
   }
 
@@ -77,7 +81,15 @@ public interface Partitions {
       Executor caller,
       Consumer<AppendOutcome> done) {
     var batch =
-        new Batch(partition, batches, leaderEpoch, guard, Optional.empty(), deadlineMs, done);
+        new Batch(
+            partition,
+            batches,
+            leaderEpoch,
+            guard,
+            Optional.empty(),
+            Optional.empty(),
+            deadlineMs,
+            done);
     append(List.of(batch), caller);
   }
 

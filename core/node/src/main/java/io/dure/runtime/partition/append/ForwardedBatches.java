@@ -126,7 +126,14 @@ public final class ForwardedBatches {
           };
       appends.append(
           new Batch(
-              host.id(), copy, -1, VerificationGuard.NONE, Optional.empty(), deadlineMs, done));
+              host.id(),
+              copy,
+              -1,
+              VerificationGuard.NONE,
+              Optional.empty(),
+              Optional.empty(),
+              deadlineMs,
+              done));
     }
   }
 

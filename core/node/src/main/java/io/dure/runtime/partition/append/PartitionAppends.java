@@ -78,7 +78,15 @@ public final class PartitionAppends {
       return;
     }
     switch (groupCommitLog.log().producers().check(batches, currentGuard(guard))) {
-      case ProducerVerdict.Accepted _ -> appendIfAdmitted(batches, deadlineMs, caller, done);
+      case ProducerVerdict.Accepted _ -> {
+        Optional<AppendOutcome.Rejected> objection =
+            batch.objection().or(() -> admission.repeatedRejection(host.id(), batches));
+        if (objection.isPresent()) {
+          object(batch, objection.get());
+        } else {
+          appendIfAdmitted(batches, deadlineMs, caller, done);
+        }
+      }
       case ProducerVerdict.Duplicate duplicate ->
           replyToDuplicate(duplicate, deadlineMs, caller, done);
       case ProducerVerdict.OldDuplicate(long endOffset) ->
@@ -87,6 +95,32 @@ public final class PartitionAppends {
         Loop.reply(caller, done, rejected(rejected, guard));
       }
     }
+  }
+
+  /**
+   * Rejects a batch that this log lacks. A client does not retry an invalid one, so no other log
+   * may have it either: a later leader may have stored an earlier attempt, and until this epoch is
+   * open, an election can still choose the log of a former one.
+   */
+  private void object(Batch batch, AppendOutcome.Rejected objection) {
+    admission.onRejected(batch.bytes());
+    if (objection.error() != WireError.INVALID_RECORD) {
+      batch.done().accept(objection);
+      return;
+    }
+    admission.onInvalid(host.id(), batch.bytes());
+    int epoch = partition.ledEpoch();
+    boolean isOpen = partition.isOpened();
+    host.checkLeadership(isLeader -> {
+      if (isLeader && isOpen && !host.isClosed() && partition.ledEpoch() == epoch) {
+        batch.done().accept(objection);
+      } else {
+        batch
+            .done()
+            .accept(
+                partition.rejected(WireError.NOT_ENOUGH_REPLICAS, "the leader is not confirmed"));
+      }
+    });
   }
 
   private Optional<String> spaceRejection(int sizeBytes) {

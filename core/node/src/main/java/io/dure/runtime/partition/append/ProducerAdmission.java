@@ -3,6 +3,8 @@ package io.dure.runtime.partition.append;
 import io.dure.base.PartitionId;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.producer.ProducerTable;
+import io.dure.runtime.partition.api.Partitions.AppendOutcome;
+import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Optional;
@@ -35,9 +37,24 @@ public final class ProducerAdmission {
 
   private record Lowest(int sequence, long seenMs) {}
 
+  private record Attempt(Key producer, int sequence, long crc) {
+    static Attempt of(PartitionId partition, ByteBuffer batch) {
+      int at = batch.position();
+      return new Attempt(
+          new Key(
+              partition, BatchFormat.producerId(batch, at), BatchFormat.producerEpoch(batch, at)),
+          BatchFormat.baseSequence(batch, at),
+          BatchFormat.crcOf(batch, at));
+    }
+  }
+
   private final ProducerMemory memory;
   private final IntSupplier replicas;
   private final SequencedMap<Key, Lowest> waiting = new LinkedHashMap<>();
+
+  /** The batches whose records were rejected, with the monotonic time until which that holds. */
+  private final SequencedMap<Attempt, Long> invalid = new LinkedHashMap<>();
+
   private long orderedUntilMs = Long.MIN_VALUE;
 
   /**
@@ -60,6 +77,31 @@ public final class ProducerAdmission {
     if (BatchFormat.producerId(batches, batches.position()) != BatchFormat.NO_PRODUCER) {
       orderedUntilMs = memory.nowMs() + IN_FLIGHT_MS;
     }
+  }
+
+  /** Called before a producer learns that the records of a batch are invalid. */
+  void onInvalid(PartitionId partition, ByteBuffer batch) {
+    invalid.putIfAbsent(Attempt.of(partition, batch), memory.nowMs() + IN_FLIGHT_MS);
+    if (invalid.size() > MAX_WAITING) {
+      invalid.pollFirstEntry();
+    }
+  }
+
+  /**
+   * Rejects another attempt of an invalid batch. It may have been checked with an earlier rule, and
+   * must not be stored after its producer has reported a failure.
+   */
+  Optional<AppendOutcome.Rejected> repeatedRejection(PartitionId partition, ByteBuffer batch) {
+    while (!invalid.isEmpty() && invalid.firstEntry().getValue() <= memory.nowMs()) {
+      invalid.pollFirstEntry();
+    }
+    return invalid.isEmpty() || !invalid.containsKey(Attempt.of(partition, batch))
+        ? Optional.empty()
+        : Optional.of(
+            new AppendOutcome.Rejected(
+                WireError.INVALID_RECORD,
+                "another attempt of this batch has been rejected as invalid",
+                Optional.empty()));
   }
 
   /**

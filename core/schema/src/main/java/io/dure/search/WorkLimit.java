@@ -11,15 +11,20 @@ final class WorkLimit {
   private static final long BASE_STEPS = 10_000_000;
   private static final long STEPS_PER_BYTE = 16;
 
-  private long left;
+  private final long maxSteps;
+  private long spent;
 
   WorkLimit(int dataBytes) {
-    left = BASE_STEPS + STEPS_PER_BYTE * dataBytes;
+    maxSteps = BASE_STEPS + STEPS_PER_BYTE * dataBytes;
+  }
+
+  long spent() {
+    return spent;
   }
 
   void spend(long steps) {
-    left -= steps;
-    if (left < 0) {
+    spent += steps;
+    if (spent > maxSteps) {
       throw new UnexaminedException(Reason.TOO_COSTLY, "");
     }
   }

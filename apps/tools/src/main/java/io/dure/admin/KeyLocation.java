@@ -1,4 +1,4 @@
-package io.dure.search;
+package io.dure.admin;
 
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,5 @@
-package io.dure.cli.client;
+package io.dure.admin;
 
-import io.dure.admin.RegistryClient;
-import io.dure.cli.terminal.CommandException;
 import io.dure.rpc.RegistryQuery;
 import io.dure.rpc.RegistryRequest;
 import io.dure.rpc.RegistryResponse;
@@ -76,7 +74,7 @@ public final class PendingSchemas {
           stored.problemsReading(planned).forEach(it -> problems.add(it.message(false, version)));
         }
       }
-    } catch (InvalidSchemaException | CommandException e) {
+    } catch (InvalidSchemaException | IllegalArgumentException e) {
       problems.add(String.valueOf(e.getMessage()));
     }
     return problems;
@@ -101,6 +99,9 @@ public final class PendingSchemas {
         changes.addAll(changedMeanings(planned, stored(registry, subject, version), version));
       } catch (InvalidSchemaException e) {
         changes.add("Version %d cannot be compared: %s.".formatted(version, e.reason()));
+      } catch (IllegalArgumentException missingReference) {
+        changes.add(
+            "Version %d cannot be compared: %s.".formatted(version, missingReference.getMessage()));
       }
     }
     return changes;
@@ -154,7 +155,7 @@ public final class PendingSchemas {
                         .version(reference.subject(), reference.version())
                         .map(RegistryResponse.Entry::schema))
                 .orElseThrow(() ->
-                    new CommandException(
+                    new IllegalArgumentException(
                         "the reference to %s does not exist".formatted(reference.subject())));
         addReferences(registry, pending, target, seen, texts);
         texts.put(reference.name(), target.text());

@@ -1,54 +1,58 @@
-package io.dure.cli.records;
+package io.dure.table;
 
 import io.dure.schema.ExactJson;
 import io.dure.schema.SchemaDecoder;
 import io.dure.search.RecordData;
+import io.dure.search.SearchedRecord;
 import io.dure.search.SearchedRecord.RecordHeader;
 import io.dure.text.JsonWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a record to JSON, which {@link ProduceJson} reads. If a field is not valid UTF-8, its
- * bytes are added in a separate field such as {@code valueBase64}.
+ * Converts a record to JSON, which {@code produce --input json} reads. If a field is not valid
+ * UTF-8, its bytes are added in a separate field such as {@code valueBase64}.
  */
-final class RecordJson {
-  private RecordJson() {}
+public final class JsonLine {
+  private JsonLine() {}
 
   /** With {@code payloads}, the payload of an envelope is added as {@code valuePayload}. */
-  static String of(ConsumedRecord consumed, boolean payloads) {
-    ConsumerRecord<byte[], byte[]> record = consumed.raw();
+  public static String of(ExportedRecord record, boolean payloads) {
+    SearchedRecord content = record.content();
     JsonWriter json =
         new JsonWriter()
             .begin()
-            .put("partition", record.partition())
-            .put("offset", record.offset())
-            .put("timestamp", record.timestamp());
+            .put("partition", content.partition())
+            .put("offset", content.offset())
+            .put("timestamp", content.timestampMs());
     put(json, "key", record.key());
     put(json, "value", record.value());
-    List<RecordHeader> headers = consumed.content().headers();
+    List<RecordHeader> headers = content.headers();
     if (!headers.isEmpty()) {
-      json.array(
-          "headers",
-          list -> {
-            for (RecordHeader header : headers) {
-              put(list.begin().put("key", header.name()), "value", header.value());
-              byte[] text = header.text();
-              if (text != null && !Arrays.equals(text, header.value())) {
-                list.put("valueText", new String(text, StandardCharsets.UTF_8));
-              }
-              list.end();
-            }
-          });
+      json.raw("headers", headers(headers));
     }
     json.put("topic", record.topic());
-    putDecoded(json, "key", consumed.content().key(), payloads);
-    putDecoded(json, "value", consumed.content().value(), payloads);
+    putDecoded(json, "key", content.key(), payloads);
+    putDecoded(json, "value", content.value(), payloads);
     return json.end().toString();
+  }
+
+  static String headers(List<RecordHeader> headers) {
+    var list = new StringJoiner(",", "[", "]");
+    for (RecordHeader header : headers) {
+      JsonWriter json = new JsonWriter().begin().put("key", header.name());
+      put(json, "value", header.value());
+      byte[] text = header.text();
+      if (text != null && !Arrays.equals(text, header.value())) {
+        json.put("valueText", new String(text, StandardCharsets.UTF_8));
+      }
+      list.add(json.end().toString());
+    }
+    return list.toString();
   }
 
   private static void put(JsonWriter json, String name, byte @Nullable [] bytes) {

@@ -1,6 +1,6 @@
-package io.dure.search;
+package io.dure.admin;
 
-import io.dure.search.KeyLocation.Newest;
+import io.dure.admin.KeyLocation.Newest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -15,22 +15,29 @@ import dev.cel.compiler.CelCompilerFactory;
 import dev.cel.parser.CelStandardMacro;
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelFunctionBinding;
+import dev.cel.runtime.CelFunctionOverload;
 import dev.cel.runtime.CelRuntime;
 import dev.cel.runtime.CelRuntimeFactory;
 import dev.cel.runtime.CelStandardFunctions;
 import dev.cel.runtime.CelStandardFunctions.StandardFunction;
 import dev.cel.runtime.CelUnknownSet;
 import dev.cel.runtime.standard.AddOperator.AddOverload;
+import io.dure.schema.budget.WorkBudget;
 import io.dure.search.CelVariables.Use;
+import io.dure.search.Verdict.Decided;
 import io.dure.search.Verdict.Reason;
 import io.dure.text.LinearPattern;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * A condition in the Common Expression Language (CEL) on the variables of {@link CelVariables}.
@@ -39,11 +46,12 @@ import java.util.regex.Pattern;
  * therefore cannot build values: it cannot concatenate, and its lists contain only constants. Every
  * other operation is paid from the record's {@link WorkLimit} before it runs. Thread-safe.
  */
-final class CelCondition {
+public final class CelCondition {
   private static final int MAX_CHARS = 1_000;
   private static final int MAX_DEPTH = 32;
   private static final int MAX_ITERATIONS = 1_000;
   private static final int OPERATION_STEPS = 50;
+  private static final int STEPS_PER_BUDGET_STEP = 32;
   private static final int MAX_DETAIL_CHARS = 200;
 
   private static final CelOptions OPTIONS =
@@ -77,23 +85,30 @@ final class CelCondition {
   private static final Pattern MIXED_ARITHMETIC =
       Pattern.compile("No matching overload for function '_[-+*/]_'");
 
+  /** Most conditions share this runtime, which is much larger than their programs. */
+  private static final CelRuntime WITHOUT_PATTERNS = runtime(Map.of());
+
   private final Map<String, LinearPattern> patterns = new HashMap<>();
 
   /** The steps per character for the texts that are searched, by the ID of their expression. */
   private final Map<Long, Long> stepsPerChar = new HashMap<>();
 
   private final Map<String, Use> uses = new HashMap<>();
+  private final Set<List<String>> paths = new LinkedHashSet<>();
+  private final Set<List<String>> testedPaths = new HashSet<>();
   private final CelRuntime.Program program;
 
   /**
    * @throws IllegalArgumentException with a message for the user if the expression is not accepted
    */
-  CelCondition(String expression) {
+  public CelCondition(String expression) {
     try {
       CelAbstractSyntaxTree tree = COMPILER.parse(expression).getAst();
       // Before the check, because types can double in each step as values can.
       inspect(tree.getExpr());
-      program = runtime().createProgram(COMPILER.check(tree).getAst());
+      program =
+          (patterns.isEmpty() ? WITHOUT_PATTERNS : runtime(patterns))
+              .createProgram(COMPILER.check(tree).getAst());
     } catch (CelValidationException e) {
       var issue = e.getErrors().getFirst();
       throw invalid(
@@ -112,7 +127,9 @@ final class CelCondition {
   }
 
   @SuppressWarnings("Immutable") // the patterns do not change after the constructor
-  private CelRuntime runtime() {
+  private static CelRuntime runtime(Map<String, LinearPattern> patterns) {
+    CelFunctionOverload.Binary<String, String> occurs =
+        (text, regex) -> Objects.requireNonNull(patterns.get(regex)).occursIn(text);
     return CelRuntimeFactory.plannerRuntimeBuilder()
         .setOptions(OPTIONS)
         .setStandardFunctions(
@@ -122,16 +139,51 @@ final class CelCondition {
                 .build())
         // The standard function would compile the pattern for each record.
         .addFunctionBindings(
-            CelFunctionBinding.from("matches", String.class, String.class, this::occurs),
-            CelFunctionBinding.from("matches_string", String.class, String.class, this::occurs))
+            CelFunctionBinding.from("matches", String.class, String.class, occurs),
+            CelFunctionBinding.from("matches_string", String.class, String.class, occurs))
         .build();
   }
 
-  private boolean occurs(String text, String regex) {
-    return Objects.requireNonNull(patterns.get(regex)).occursIn(text);
+  /** Returns each variable and chain of members that the expression names, with its prefixes. */
+  public Set<List<String>> paths() {
+    return Collections.unmodifiableSet(paths);
+  }
+
+  /** Returns whether {@code has} tests one of the {@link #paths}, or a part of it. */
+  public boolean tests(List<String> path) {
+    return IntStream.rangeClosed(1, path.size())
+        .anyMatch(length -> testedPaths.contains(path.subList(0, length)));
+  }
+
+  /** Returns an estimate of the memory that the condition keeps. */
+  public long heapBytes() {
+    return 20_000
+        + (patterns.isEmpty() ? 0 : 200_000)
+        + patterns.values().stream().mapToLong(LinearPattern::sizeBytes).sum();
+  }
+
+  /** Returns the names from a variable to this member, or none if it begins with something else. */
+  private List<String> notePath(CelExpr node) {
+    List<String> path = new ArrayList<>();
+    if (node.getKind() == CelExpr.ExprKind.Kind.IDENT) {
+      path.add(node.ident().name());
+    } else if (node.getKind() == CelExpr.ExprKind.Kind.SELECT) {
+      path.addAll(notePath(node.select().operand()));
+      if (!path.isEmpty()) {
+        path.add(node.select().field());
+        if (node.select().testOnly()) {
+          testedPaths.add(path);
+        }
+      }
+    }
+    if (!path.isEmpty()) {
+      paths.add(path);
+    }
+    return path;
   }
 
   private void inspect(CelExpr node) {
+    var _ = notePath(node);
     switch (node.getKind()) {
       case SELECT -> inspect(node.select(), Use.OPERAND);
       case CALL -> inspect(node.call());
@@ -183,6 +235,18 @@ final class CelCondition {
 
   private static boolean isConstant(CelExpr node) {
     return node.getKind() == CelExpr.ExprKind.Kind.CONSTANT;
+  }
+
+  /** Like {@link #matches}, with the reason why a record could not be examined. */
+  public Verdict examine(SearchedRecord record) {
+    try {
+      return matches(record, new FieldPresence()) ? Decided.MATCH : Decided.NO_MATCH;
+    } catch (UnexaminedException e) {
+      return e.verdict;
+    } finally {
+      long steps = record.key().work().spent() + record.value().work().spent();
+      WorkBudget.current().spend(steps / STEPS_PER_BUDGET_STEP);
+    }
   }
 
   /** A record that lacks a field that the expression needs does not match. */

@@ -1,6 +1,6 @@
-package io.dure.search;
+package io.dure.admin;
 
-import io.dure.search.KeyLocation.Extent;
+import io.dure.admin.KeyLocation.Extent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -31,7 +31,7 @@ public sealed interface Verdict {
     NOT_COMPARABLE("a condition does not apply to the data", "check the types that it compares"),
     TOO_COSTLY("the search needs too much work for one record", "use a simpler condition");
 
-    final String cause;
+    public final String cause;
     final String remedy;
 
     Reason(String cause, String remedy) {
