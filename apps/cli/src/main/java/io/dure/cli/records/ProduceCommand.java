@@ -150,6 +150,7 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
     cluster.connection().requireMajority();
     ProduceInput records = records();
     Optional<ProducePlacement.Target> existing = Optional.empty();
+    Optional<Integer> batchBytes = Optional.empty();
     try (Admin admin = Admin.create(settings)) {
       var target = new ProduceTopic(admin, topic);
       ProduceTopic.State state = target.state();
@@ -160,6 +161,9 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
         throw Topics.missing(admin, List.of(topic));
       }
       checkFiles(records, target);
+      if (state instanceof ProduceTopic.Existing(int count) && input.messages.isEmpty()) {
+        batchBytes = target.settings().map(it -> ProduceSettings.batchBytes(count, TopicKeys.MAX_MESSAGE_BYTES.get(it)));
+      }
       if (delay.isGiven()) {
         target.requireDeliveryTimes(topicMissing, create);
       } else if (topicMissing) {
@@ -174,6 +178,7 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
     }
     RestoringTopics.warnLater(cluster, List.of(topic));
     Map<String, Object> clientSettings = new HashMap<>(settings);
+    batchBytes.ifPresent(it -> settings.putIfAbsent("batch.size", it));
     producerSettings.apply(settings, cluster.timeoutMs, input.largestValueFileBytes());
     deliveryMs = ProduceSettings.millis(settings, "delivery.timeout.ms");
     resultMs = deliveryMs + TIMEOUT_MARGIN_MS;

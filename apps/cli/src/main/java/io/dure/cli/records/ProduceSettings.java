@@ -86,6 +86,12 @@ final class ProduceSettings {
     }
   }
 
+  /** Returns a size of batches at which all partitions together use a quarter of the buffer. */
+  static int batchBytes(int partitions, int topicLimitBytes) {
+    int share = DEFAULT_BUFFER_BYTES / 4 / partitions;
+    return Math.clamp(Math.min(share, topicLimitBytes / 2), 16 << 10, 256 << 10);
+  }
+
   static long millis(Map<String, Object> settings, String key) {
     return ((Number)
             ConfigDef.parseType(key, settings.getOrDefault(key, 0).toString(), ConfigDef.Type.LONG))
