@@ -81,6 +81,10 @@ if (mode === 'write') {
     const headers = {};
     const value = await serdes.write(topic, ...topic.split('-').slice(1), headers);
     if (topic.endsWith('-header') !== '__value_schema_id' in headers) throw new Error(`${topic} has the wrong headers`);
+    if (library === 'confluent') {
+      const failure = await producer.send({ topic, messages: [{ value: value.subarray(0, -1), headers }] }).catch((error) => error);
+      if (failure.type !== 'INVALID_RECORD') throw new Error(`${topic} has not rejected a truncated record: ${failure}`);
+    }
     await producer.send({ topic, messages: [{ value, headers }] });
   }
   await producer.disconnect();

@@ -388,7 +388,8 @@ class ConsoleRoutesTest {
       assertThat(scene.send(sample.request()))
           .startsWith("403")
           .containsPattern(
-              "ann does not have the %1$s permission.*dure acl add ann |hidden without %1$s".formatted(missing.operation()));
+              "ann does not have the %1$s permission.*dure acl add ann |hidden without %1$s"
+                  .formatted(missing.operation()));
 
       assertThat(scene.state()).isEqualTo(before);
       assertThat(scene.console.broker.handlers.accessLog().denials())

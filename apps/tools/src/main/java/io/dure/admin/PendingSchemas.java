@@ -5,6 +5,9 @@ import io.dure.rpc.RegistryRequest;
 import io.dure.rpc.RegistryResponse;
 import io.dure.rpc.RegistrySchema;
 import io.dure.rpc.RegistrySchema.Reference;
+import io.dure.schema.BuiltInRegistry;
+import io.dure.schema.DeclaredType;
+import io.dure.schema.RegisteredSchema;
 import io.dure.schema.rules.InvalidSchemaException;
 import io.dure.schema.rules.ParseOptions;
 import io.dure.schema.rules.ParsedSchema;
@@ -138,6 +141,19 @@ public final class PendingSchemas {
     addReferences(registry, pending, schema, new HashSet<>(), texts);
     return ParsedSchema.parse(
         new SchemaText(SchemaType.valueOf(schema.type()), schema.text(), texts), options);
+  }
+
+  /**
+   * Returns the types that a record of the schema can have.
+   *
+   * @throws IllegalArgumentException if the schema is unusable
+   */
+  public static List<DeclaredType> types(
+      RegistryClient registry, Map<String, RegistrySchema> pending, RegistrySchema schema) {
+    var texts = new LinkedHashMap<String, String>();
+    addReferences(registry, pending, schema, new HashSet<>(), texts);
+    return RegisteredSchema.parse(new BuiltInRegistry.Found(0, schema.type(), schema.text(), texts))
+        .types();
   }
 
   private static void addReferences(

@@ -109,7 +109,7 @@ final class CellNumbers {
     int point = number.lastIndexOf('.');
     if (AMBIGUOUS.matcher(number).matches() && (comma >= 0 || mayGroupWithPoints)) {
       throw new IllegalArgumentException(
-          "may have a decimal mark or a separator of thousands; add --decimal-mark . or --decimal-mark ,");
+          "may have a decimal mark or a separator of thousands; name the mark that begins a fraction, with --decimal-mark '.' or --decimal-mark ','");
     }
     char last = comma > point ? ',' : '.';
     boolean isRepeated = number.indexOf(last) != Math.max(comma, point);

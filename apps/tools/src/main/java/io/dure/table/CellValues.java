@@ -28,21 +28,21 @@ final class CellValues {
   /**
    * Returns null if the object omits the field.
    *
-   * @param isEmptyText whether an empty cell stands for a text, and not for a missing value
+   * @param isMarkedText whether quotes mark the cell as a text, even if it is empty or a number
    * @throws IllegalArgumentException with a message that continues the cell's text
    */
-  @Nullable JsonNode convert(String cell, DeclaredType type, boolean isEmptyText) {
+  @Nullable JsonNode convert(String cell, DeclaredType type, boolean isMarkedText) {
     if (type.kind() == DeclaredType.Kind.TEXT && type.symbols().isEmpty()) {
-      boolean mayBeMissing = (type.isNullable() || type.isOptional()) && !isEmptyText;
+      boolean mayBeMissing = (type.isNullable() || type.isOptional()) && !isMarkedText;
       return cell.isEmpty() && mayBeMissing
           ? missing(type)
           : TextNode.valueOf(Formulas.unguard(cell));
     }
     String text = Formulas.unguard(cell.strip());
-    if (text.isEmpty()) {
-      return isEmptyText && type.kind() == DeclaredType.Kind.OTHER
-          ? TextNode.valueOf(cell)
-          : missing(type);
+    if (isMarkedText && type.kind() == DeclaredType.Kind.OTHER && !isStructure(text)) {
+      return TextNode.valueOf(Formulas.unguard(cell));
+    } else if (text.isEmpty()) {
+      return missing(type);
     }
     return switch (type.kind()) {
       case TEXT -> TextNode.valueOf(symbol(text, type.symbols()));
@@ -76,12 +76,16 @@ final class CellValues {
     return BooleanNode.valueOf(TRUE.contains(text));
   }
 
+  private static boolean isStructure(String text) {
+    return text.startsWith("{") || text.startsWith("[");
+  }
+
   /** A field without a single type has JSON, or otherwise text. */
   private static JsonNode json(String stripped, String cell) {
     try {
       return ExactJson.parse(stripped);
     } catch (IllegalArgumentException e) {
-      if (stripped.startsWith("{") || stripped.startsWith("[")) {
+      if (isStructure(stripped)) {
         throw new IllegalArgumentException("is " + e.getMessage(), e);
       }
       return TextNode.valueOf(cell);

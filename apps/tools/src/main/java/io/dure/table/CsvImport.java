@@ -48,6 +48,7 @@ public final class CsvImport {
   private Iterator<CsvLine> lines = Collections.emptyIterator();
   private List<String> titles = List.of();
   private CellValues values;
+  private int namedColumns;
   private boolean isPadded;
   private boolean hasNestedFields;
 
@@ -97,6 +98,7 @@ public final class CsvImport {
             "line %d is skipped, because the header is on line %d".formatted(line, headerLine));
       }
     }
+    throw new IllegalArgumentException("the file is empty; it needs at least a header");
   }
 
   private boolean isKnown(String title) {
@@ -105,6 +107,7 @@ public final class CsvImport {
 
   private void readHeader(CsvLine header) {
     titles = header.cells();
+    namedColumns = header.width();
     marksEmptyText = !header.quoted().get(0);
     Set<Object> seen = new HashSet<>();
     for (String title : titles) {
@@ -174,7 +177,8 @@ public final class CsvImport {
         line = row.number();
         for (String cell : row.cells()) {
           if (cell.indexOf(TextInput.UNDECODABLE) >= 0) {
-            throw new IllegalArgumentException(TextInput.NOT_UTF_8);
+            throw new IllegalArgumentException(
+                "the row has a zero byte, or " + TextInput.NOT_UTF_8);
           }
         }
         if (row.width() > 0) {
@@ -191,6 +195,11 @@ public final class CsvImport {
   }
 
   private Row convert(CsvLine row) {
+    if (row.cells().size() < namedColumns) {
+      throw new IllegalArgumentException(
+          "the row has only %d of the header's %d cells; if the file is complete, add the separators of the empty cells"
+              .formatted(row.cells().size(), namedColumns));
+    }
     if (row.width() > columns.size()) {
       throw new IllegalArgumentException(
           "the row has %d cells, but the header has %d; put a text that contains the separator in quotes"

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 
 /**
  * The separator and the header of a CSV file, as its beginning reveals them. With a schema, the
- * header is the row that names the most fields. Without one, it is the first row that is as wide as
- * most, so that titles and notes above it are skipped.
+ * header is the row that names the most fields. Without one, only titles of a single cell can
+ * precede it.
  *
  * @param isPadded whether a space follows each separator
  */
@@ -89,7 +89,8 @@ record CsvLayout(char separator, CsvLine header, boolean isPadded) {
     CsvLine header =
         rows.stream()
             .limit(MAX_TITLE_ROWS)
-            .filter(it -> it.width() >= usual)
+            .filter(
+                it -> usual == 1 || it.cells().stream().filter(cell -> !cell.isBlank()).count() > 1)
             .findFirst()
             .orElse(rows.getFirst());
     long agreeing = rows.stream().filter(it -> it.cells().size() == header.cells().size()).count();

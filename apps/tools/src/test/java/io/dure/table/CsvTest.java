@@ -10,7 +10,6 @@ import io.dure.schema.BuiltInRegistry;
 import io.dure.schema.DeclaredType;
 import io.dure.schema.ExactJson;
 import io.dure.schema.RegisteredSchema;
-import io.dure.schema.budget.WorkBudget;
 import io.dure.search.SearchedRecord;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -38,11 +37,19 @@ class CsvTest {
       "{\"sale_id\":7,\"customer\":\"Zoë\",\"total\":1250.5,\"day\":\"2026-01-31\"}";
 
   private static List<String> read(byte[] file, CsvOptions options) throws IOException {
-    var found = new BuiltInRegistry.Found(1, "AVRO", SCHEMA, new LinkedHashMap<>());
-    DeclaredType type =
-        WorkBudget.of(1L << 30, 1 << 26)
-            .run(() -> RegisteredSchema.parse(found).types().getFirst());
-    var csv = new CsvImport(Optional.of(type), options);
+    return read(file, options, Optional.of(typeOf(SCHEMA)));
+  }
+
+  private static DeclaredType typeOf(String schema) {
+    return RegisteredSchema.parse(
+            new BuiltInRegistry.Found(1, "AVRO", schema, new LinkedHashMap<>()))
+        .types()
+        .getFirst();
+  }
+
+  private static List<String> read(byte[] file, CsvOptions options, Optional<DeclaredType> type)
+      throws IOException {
+    var csv = new CsvImport(type, options);
     List<String> rows = new ArrayList<>();
     try {
       csv.open(new ByteArrayInputStream(file), _ -> {});
@@ -92,6 +99,7 @@ class CsvTest {
         "8,Bo,1,2026-02-30|in column day is not a valid date",
         "1.2E+15,Bo,1,2026-01-31|may have rounded it",
         "8,Bo,free,2026-01-31|\"free\" in column total is not a number",
+        "8,Bo,12|the row has only 3",
         "8,Bo,Jr,1,2026-01-31|the row has 5 cells",
         "8,\"Bo,1,2026-01-31|quote",
       })
@@ -112,6 +120,30 @@ class CsvTest {
 
     assertThat(read((HEADER + "7,,1.250,01/02/2026").getBytes(UTF_8), options))
         .containsExactly("{\"sale_id\":7,\"customer\":null,\"total\":1250,\"day\":\"2026-01-02\"}");
+  }
+
+  @Test
+  void withoutASchemaOnlyATitleCanPrecedeTheHeader() throws IOException {
+    assertThat(
+            read(
+                "Report,\nname,city\nAnn,Seoul".getBytes(UTF_8), CsvOptions.NONE, Optional.empty()))
+        .containsExactly("{\"name\":\"Ann\",\"city\":\"Seoul\"}");
+    assertThat(
+            read(
+                "name,city\nAnn,Seoul,x\nBo,Busan,y".getBytes(UTF_8),
+                CsvOptions.NONE,
+                Optional.empty()))
+        .singleElement()
+        .asString()
+        .startsWith("line 2: the row has 3 cells");
+  }
+
+  @Test
+  void quotesSelectTheTextOfAUnion() throws IOException {
+    var type = Optional.of(typeOf(SCHEMA.replace("\"null\"", "\"long\"")));
+
+    assertThat(read("customer\n-5\n\"-5\"".getBytes(UTF_8), CsvOptions.NONE, type))
+        .containsExactly("{\"customer\":-5}", "{\"customer\":\"-5\"}");
   }
 
   @Test

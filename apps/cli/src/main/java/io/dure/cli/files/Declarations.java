@@ -69,9 +69,11 @@ final class Declarations {
           "--prune removes nothing, because the files have no team, prefixes or users");
     }
     queues.complete(plan, topics);
-    var topicChanges = new TopicComparison(plan, topics);
+    var rules = new RuleComparison(plan, schemas);
+    var topicChanges = new TopicComparison(plan, topics, rules);
     topicChanges.compare();
     new SchemaComparison(plan, schemas).compare();
+    rules.complete();
     try {
       var aclChanges = new AclComparison(plan, acls, teamChanges);
       var memberChanges = new MemberComparison(plan, members, teamChanges, aclChanges);

@@ -26,6 +26,7 @@ import org.apache.kafka.common.config.ConfigResource;
 final class TopicComparison {
   private final Plan plan;
   private final TopicSection section;
+  private final RuleComparison rules;
 
   /** The topics that exist, once they have been compared. */
   Map<String, ClusterState.Topic> existing = Map.of();
@@ -35,7 +36,8 @@ final class TopicComparison {
 
   final Map<String, Change> removed = new TreeMap<>();
 
-  TopicComparison(Plan plan, TopicSection section) {
+  TopicComparison(Plan plan, TopicSection section, RuleComparison rules) {
+    this.rules = rules;
     this.plan = plan;
     this.section = section;
   }
@@ -107,6 +109,7 @@ final class TopicComparison {
         var topic =
             new NewTopic(name, wanted.partitions(), wanted.replicas().map(Integer::shortValue));
         change.parts.add(new ProposedChange.CreateTopic(name));
+        rules.checkNew(change, wanted.settings());
         creations.add(change, topic.configs(wanted.settings()), wanted.partitions().orElse(10));
       } else {
         update(name, wanted, actual, alterations, additions);
@@ -143,10 +146,10 @@ final class TopicComparison {
     Change change = plan.add(Action.UPDATE, "topic", name, wanted.at());
     changes.add(change);
     change.fields.addAll(fields);
-    if (!settings.equals(wanted.settings())) {
-      var alteration =
-          Alteration.of(
-              ConfigResource.Type.TOPIC, name, Change.differences(settings, wanted.settings()));
+    List<Change.Field> early =
+        rules.withoutLate(change, Change.differences(settings, wanted.settings()));
+    if (!early.isEmpty()) {
+      var alteration = Alteration.of(ConfigResource.Type.TOPIC, name, early);
       alterations.add(change, alteration);
       change.parts.add(
           new ProposedChange.ConfigureTopic(name, Previews.settings(alteration.operations())));

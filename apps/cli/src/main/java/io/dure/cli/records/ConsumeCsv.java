@@ -6,6 +6,8 @@ import io.dure.cli.client.FailureText;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
+import io.dure.schema.SchemaDecoder;
+import io.dure.search.RecordData;
 import io.dure.table.CsvExport;
 import io.dure.text.PrintableText;
 import java.io.BufferedInputStream;
@@ -40,6 +42,7 @@ final class ConsumeCsv implements ConsumeLoop.Printer {
   private final Set<String> unseen = new LinkedHashSet<>();
   private final Optional<Spool> spool;
   private long rows;
+  private long undecoded;
 
   /**
    * @param mayWait whether the reading ends, and commits no record that it has passed on
@@ -59,6 +62,9 @@ final class ConsumeCsv implements ConsumeLoop.Printer {
   public boolean print(ConsumedRecord record) {
     Map<String, String> cells = export.cells(record.exported());
     unseen.removeIf(cells::containsKey);
+    if (isUndecoded(record.content().key()) || isUndecoded(record.content().value())) {
+      undecoded++;
+    }
     if (!columns.containsAll(cells.keySet())) {
       addColumns(cells.keySet(), record);
     }
@@ -75,6 +81,10 @@ final class ConsumeCsv implements ConsumeLoop.Printer {
     }
     rows++;
     return output.failure().isEmpty();
+  }
+
+  private static boolean isUndecoded(RecordData data) {
+    return data.schema() instanceof SchemaDecoder.Undecodable || data.typeError().isPresent();
   }
 
   private void addColumns(Set<String> names, ConsumedRecord record) {
@@ -108,6 +118,12 @@ final class ConsumeCsv implements ConsumeLoop.Printer {
 
   @Override
   public boolean finish() {
+    if (undecoded > 0) {
+      TerminalOutput.standardError()
+          .line(
+              "warning: %s could not be decoded, so the table has the stored bytes; -o json shows the reasons"
+                  .formatted(Plural.count(undecoded, "record")));
+    }
     if (rows > 0 && !unseen.isEmpty()) {
       TerminalOutput.standardError()
           .line("warning: no record has the " + Plural.shortList("column", List.copyOf(unseen)));

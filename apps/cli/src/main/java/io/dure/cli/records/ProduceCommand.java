@@ -162,7 +162,10 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
       }
       checkFiles(records, target);
       if (state instanceof ProduceTopic.Existing(int count) && input.messages.isEmpty()) {
-        batchBytes = target.settings().map(it -> ProduceSettings.batchBytes(count, TopicKeys.MAX_MESSAGE_BYTES.get(it)));
+        batchBytes =
+            target
+                .settings()
+                .map(it -> ProduceSettings.batchBytes(count, TopicKeys.MAX_MESSAGE_BYTES.get(it)));
       }
       if (delay.isGiven()) {
         target.requireDeliveryTimes(topicMissing, create);

@@ -79,6 +79,9 @@ public record TopicPosts(NodeView nodeView, UserClients clients, RecordEditor ed
               .topic(name)
               .orElseThrow(() -> new Rejected(404, "topic " + name + " does not exist"));
       List<Posted> records = PostedRecords.read(format, query, body);
+      if (query.value("raw").filter(it -> !it.matches("true|false")).isPresent()) {
+        throw new IllegalArgumentException("the parameter raw must be true or false");
+      }
       boolean isRaw = query.flag("raw") || format == PostedRecords.Format.BINARY_RECORDS;
       return write(topic, query.user(), isRaw ? records : encoded(records, query.user(), name));
     } catch (IllegalArgumentException | Query.InvalidQueryException e) {

@@ -109,6 +109,24 @@ class ValidationIT {
   }
 
   @Test
+  void fileChangesARuleAndItsSchemaTogether() throws Exception {
+    String file = "topics:\n  filed:\n    schema: %s\n    record.rule: value.%s >= 0\n";
+    Files.writeString(
+        directory.resolve("tip.avsc"),
+        SALE.replace("]}", ", {\"name\": \"tip\", \"type\": \"int\", \"default\": 0}]}"));
+    Files.writeString(directory.resolve("0.yaml"), file.formatted("sale.avsc", "tip"));
+    Files.writeString(directory.resolve("1.yaml"), file.formatted("sale.avsc", "total"));
+    Files.writeString(directory.resolve("2.yaml"), file.formatted("tip.avsc", "tip"));
+
+    assertThat(dure("plan 0.yaml").errors()).contains("no field value.tip");
+    ok("apply 1.yaml");
+    ok("apply 2.yaml");
+
+    assertThat(dure("produce filed -m {\"id\":1,\"total\":1,\"tip\":-1}").errors())
+        .contains("value.tip >= 0");
+  }
+
+  @Test
   void confluentSettingsCheckOnlyTheId() throws Exception {
     int id = create("ids", "confluent.value.schema.validation=true");
     try (var producer = producer(Map.of())) {
@@ -116,6 +134,7 @@ class ValidationIT {
       assertThatThrownBy(producer.send(new ProducerRecord<>("ids", sale(id + 99, 1, 1)))::get)
           .hasMessageContaining("not a version of ids-value");
     }
+    assertThat(dure("consume ids -e -o csv").errors()).contains("1 record", "could not be decoded");
     ok("topic create keys -c confluent.key.schema.validation=true");
     assertThat(dure("produce keys --key k -m v").errors()).contains("no subject keys-key");
     assertThat(
@@ -134,6 +153,7 @@ class ValidationIT {
       assertThat(ok("client describe --client-id billing")).contains("the value has no schema ID");
       assertThat(dure("doctor").out()).contains("warned", "billing");
     }
+    assertThat(dure("consume warned -e -o csv").errors()).isEmpty();
     Result scan = dure("schema scan warned");
     assertThat(scan.out()).contains("1 of 2 records would be rejected", "no schema ID");
     assertThat(scan.status()).isOne();
@@ -199,6 +219,9 @@ class ValidationIT {
         .startsWith("422")
         .contains("value.total>=0");
     assertThat(post("hooks", json, "{\"id\": 2")).startsWith("422");
+    assertThat(post("hooks?raw=1", json, "{\"id\": 2, \"total\": 2}"))
+        .startsWith("422")
+        .contains("true or false");
     assertThat(post("absent", json, "{}")).startsWith("404");
     assertThat(post("hooks", "text/plain", "{}")).startsWith("415");
     assertThat(post("hooks", json, "{\"id\": 2, \"total\": 2}", "Origin", "https://other.example"))
