@@ -5,14 +5,8 @@ import {t, addWords} from '../words.js';
 import {hasMembers, jsonOf, membersOf} from './json.js';
 
 addWords({
-  en: {
-    sc_same: 'The texts differ only in their layout.',
-    sc_unchanged: '… {n} unchanged',
-  },
-  ko: {
-    sc_same: '두 텍스트는 배치만 다릅니다.',
-    sc_unchanged: '… 변경 없는 줄 {n}개',
-  },
+  en: {sc_same: 'The texts differ only in their layout.', sc_unchanged: '… {n} unchanged'},
+  ko: {sc_same: '두 텍스트는 배치만 다릅니다.', sc_unchanged: '… 변경 없는 줄 {n}개'},
 });
 
 const MAX_LINE_CHARS = 80;
@@ -57,7 +51,7 @@ function compared(before, after) {
       lengths[(i - first) * width + j - first] =
         a[i] === b[j] ? common(i + 1, j + 1) + 1 : Math.max(common(i + 1, j), common(i, j + 1));
   const lines = after.slice(0, first).map(line => [' ', line]);
-  for (let i = first, j = first; i < endA || j < endB; ) {
+  for (let i = first, j = first; i < endA || j < endB;) {
     if (i < endA && j < endB && a[i] === b[j]) {
       lines.push([' ', after[j++]]);
       i++;

@@ -62,7 +62,8 @@ function card({subject, compatibility, versions}, chosen, added) {
     chosen.set(subject, select.selectedIndex > 0 && Number(select.value));
     try {
       const {version, id, format, references, schema} = await get('schema', {subject, version: select.value});
-      const before = other.value && other.value !== select.value && (await get('schema', {subject, version: other.value}));
+      const before =
+        other.value && other.value !== select.value && (await get('schema', {subject, version: other.value}));
       fill(
         shown,
         h(

@@ -11,7 +11,8 @@ export const KOREAN_DESCRIPTIONS = {
   'compression.lz4.level': 'compression.type이 lz4일 때의 압축 수준입니다.',
   'confluent.key.schema.validation': '서브젝트 TOPIC-key의 스키마 ID가 없는 키를 거부합니다. 내용은 검사하지 않습니다.',
   'confluent.key.subject.name.strategy': '검증할 때 키의 서브젝트를 찾는 방식입니다.',
-  'confluent.value.schema.validation': '서브젝트 TOPIC-value의 스키마 ID가 없는 값을 거부합니다. 내용은 검사하지 않습니다.',
+  'confluent.value.schema.validation':
+    '서브젝트 TOPIC-value의 스키마 ID가 없는 값을 거부합니다. 내용은 검사하지 않습니다.',
   'confluent.value.subject.name.strategy': '검증할 때 값의 서브젝트를 찾는 방식입니다.',
   'record.rule':
     '모든 레코드가 만족해야 하는 조건입니다(예: value.total >= 0). schema.validation이 warn이 아니면 위반한 레코드를 거부합니다.',

@@ -56,7 +56,12 @@ export function writer(topic, done) {
     json.element,
     h('div', {class: 'command'}, h('span', {class: 'soft'}, t('equivalent')), code),
   );
-  const element = h('details', {hidden: true, open: draft.open, ontoggle: () => element.open && raw.offer(topic)}, h('summary', {}, t('writeone')), form);
+  const element = h(
+    'details',
+    {hidden: true, open: draft.open, ontoggle: () => element.open && raw.offer(topic)},
+    h('summary', {}, t('writeone')),
+    form,
+  );
 
   function headerRow([name, text]) {
     const row = h(

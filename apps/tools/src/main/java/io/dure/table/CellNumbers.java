@@ -89,7 +89,8 @@ final class CellNumbers {
     String signed = cell.replace('−', '-').replaceFirst("^\\+", "");
     char mark = givenMark.orElseGet(() -> markOf(signed));
     var text = new StringBuilder();
-    for (char next : signed.toCharArray()) {
+    for (int i = 0; i < signed.length(); i++) {
+      char next = signed.charAt(i);
       boolean groups = next == '.' || next == ',' || SPACES.indexOf(next) >= 0;
       text.append(next == mark ? '.' : groups ? '_' : next);
     }

@@ -40,7 +40,8 @@ record CsvLayout(char separator, CsvLine header, boolean isPadded) {
     boolean hasHint = hint.lookingAt();
     String separators = given.map(String::valueOf).orElse(hasHint ? hint.group(1) : SEPARATORS);
     Optional<Candidate> best = Optional.empty();
-    for (char separator : separators.toCharArray()) {
+    for (int i = 0; i < separators.length(); i++) {
+      char separator = separators.charAt(i);
       List<CsvLine> rows = rows(start, separator, hasHint ? 1 : 0);
       if (!rows.isEmpty()) {
         Candidate next =

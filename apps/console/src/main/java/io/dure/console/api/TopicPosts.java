@@ -51,10 +51,11 @@ public record TopicPosts(NodeView nodeView, UserClients clients, RecordEditor ed
     Map<String, Object> json() {
       boolean isStored = status == 200;
       return Json.object(
-          "partition", isStored ? partition : null,
-          "offset", isStored ? offset : null,
-          "error_code", isStored ? null : status == 503 ? RETRIABLE : NOT_RETRIABLE,
-          "error", isStored ? null : error);
+          "partition", Optional.of(partition).filter(_ -> isStored),
+          "offset", Optional.of(offset).filter(_ -> isStored),
+          "error_code",
+              Optional.of(status == 503 ? RETRIABLE : NOT_RETRIABLE).filter(_ -> !isStored),
+          "error", Optional.of(error).filter(_ -> !isStored));
     }
   }
 
@@ -132,8 +133,8 @@ public record TopicPosts(NodeView nodeView, UserClients clients, RecordEditor ed
     Map<String, Object> result =
         Json.object(
             "offsets", Stream.of(outcomes).map(Outcome::json).toList(),
-            "key_schema_id", null,
-            "value_schema_id", null);
+            "key_schema_id", Optional.empty(),
+            "value_schema_id", Optional.empty());
     return failed
         .map(it -> failure(it.status(), it.error(), result))
         .orElseGet(() -> Response.json(Json.write(result)));

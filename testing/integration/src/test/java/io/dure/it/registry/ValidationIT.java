@@ -214,7 +214,7 @@ class ValidationIT {
 
     assertThat(post("hooks?keyField=id", json, "{\"id\": 1, \"total\": 2}"))
         .startsWith("200")
-        .contains("\"offset\":0");
+        .contains("\"offset\":0,\"error_code\":null");
     assertThat(post("hooks", json, "{\"id\": 2, \"total\": -2}"))
         .startsWith("422")
         .contains("value.total>=0");
