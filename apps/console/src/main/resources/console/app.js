@@ -22,6 +22,7 @@ import * as team from './views/team.js';
 import * as mirrors from './views/mirrors.js';
 import * as audit from './views/audit.js';
 import * as login from './views/login.js';
+import {drafts} from './drafts.js';
 
 const VIEWS = {
   overview,
@@ -185,6 +186,7 @@ function turn() {
 /** Waits until a user has logged in, and discards the data of the previous user. */
 async function logIn() {
   Object.assign(state, {pulse: null, events: [], lastEvent: 0, silent: null, findings: null});
+  drafts.clear();
   isSessionLost = Date.now() - enteredAt < LOST_SESSION_MS;
   await new Promise(entered => {
     enter = entered;
@@ -199,8 +201,8 @@ async function logOut() {
   enteredAt = 0;
   try {
     await post('logout', {});
-  } catch {
-    /* the next poll reports the error */
+  } catch (failure) {
+    if (failure.status !== 401) alert(t('logoutfailed'));
   }
 }
 
@@ -240,6 +242,7 @@ async function showPulse(pulse, after) {
   const isOtherUser = Boolean(state.pulse) && pulse.user !== state.pulse.user;
   Object.assign(state, {pulse, pulseAt: Date.now(), silent: null});
   if (isOtherUser) {
+    drafts.clear();
     Object.assign(state, {events: [], lastEvent: 0, findings: null});
     show();
   }

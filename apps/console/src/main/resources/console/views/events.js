@@ -92,8 +92,9 @@ export function feed(most) {
 function live(box, most) {
   let drawn = null;
   return {
-    async beat({events}) {
-      if (events !== drawn) showEvents(box, events, most);
+    async beat({events, pulse}) {
+      if (pulse?.may.cluster === false) renew(box, h('p', {class: 'soft'}, t('hiddenevents')));
+      else if (events !== drawn) showEvents(box, events, most);
       drawn = events;
     },
   };

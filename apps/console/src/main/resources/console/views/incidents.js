@@ -30,6 +30,9 @@ const subjectOf = ({kind, facts}) => (/^(COPY|MOVE)_/.test(kind) ? kind.slice(0,
 const coincides = (older, newer) =>
   older.kind === newer.kind && older.facts.broker !== newer.facts.broker && newer.at - older.at < UNNAMED_MS;
 const pauseMs = (incident, event) => event.at - Math.max(incident.cause.at, incident.details.at(-1)?.at ?? 0);
+/** A returning broker gets back its own partitions. Others come from a later change, such as a drain. */
+const isLaterChange = ({cause}, event) =>
+  cause.kind === 'BROKER_BACK' && event.kind === 'LEADER_MOVED' && event.at - cause.at >= UNNAMED_MS;
 
 /** Returns the entries {cause, details} for events in order, newest first. A burst has no cause. */
 export function incidents(events) {
@@ -48,7 +51,9 @@ export function incidents(events) {
     }
     // A recovery must not be hidden in an incident that is older than its problem.
     const problem = /LEADER_FOUND|COPY_IN_STEP|MOVE_DONE/.test(event.kind) && problems.get(subjectOf(event));
-    const candidates = current.filter(it => !problem || problem.incident === it || problem.id < it.cause.id);
+    const candidates = current.filter(
+      it => !isLaterChange(it, event) && (!problem || problem.incident === it || problem.id < it.cause.id),
+    );
     const incident =
       ofBrokers.slice(next).find(it => names(it.cause, event) && announces(event, it.cause, events)) ??
       candidates.find(it => names(it.cause, event) && pauseMs(it, event) < NAMED_MS) ??

@@ -192,10 +192,11 @@ export function open(main, {values, state}) {
           : null,
     );
     fill(box.querySelector('.where'), broker.address + (broker.rack ? ' · ' + t('rack', {rack: broker.rack}) : ''));
-    const follows = broker.copies - broker.leads;
+    const leads = isAway ? 0 : broker.leads;
+    const follows = broker.copies - leads;
     fill(
       box.querySelector('.counts'),
-      h('span', {}, h('b', {}, count(broker.leads)), ' ' + t('leads')),
+      h('span', {}, h('b', {}, count(leads)), ' ' + t('leads')),
       h('span', {}, h('b', {}, count(follows)), ' ' + t('follows')),
       broker.live && broker.behind
         ? h('span', {class: 'warntext'}, h('b', {class: 'warntext'}, count(broker.behind)), ' ' + t('late'))

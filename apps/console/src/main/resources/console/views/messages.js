@@ -127,7 +127,8 @@ export function messages(topic, values) {
       failure: null,
       passed: 0,
       quotaWait: 0,
-      cut: false,
+      /** The number of records that live mode has dropped from the end of the list. */
+      cut: 0,
       asked: Infinity,
       followed: Date.now(),
     };
@@ -267,8 +268,8 @@ export function messages(topic, values) {
     shown.enough = Math.max(shown.enough, Math.min(shown.enough + added, LIVE_ROWS));
     const most = Math.max(LIVE_ROWS, shown.enough);
     if (added > 0 && shown.records.size() > most) {
+      shown.cut += shown.records.size() - most;
       shown.records.keep(most);
-      shown.cut = true;
     }
     list();
   }
@@ -298,7 +299,8 @@ export function messages(topic, values) {
     // Continuing after dropped rows would leave a gap.
     const rest = !shown.cut && hasMore();
     const searching = isSearch(wanted);
-    const found = searching ? records.size() : shown.listed.length;
+    const found = searching ? records.size() + shown.cut : shown.listed.length;
+    const hasGap = shown.cut > 0 || passed > 0;
     const missing = failure?.status === 404;
     const facts = {looked: count(looked), total: count(total), found: count(found)};
     const words =
@@ -311,16 +313,15 @@ export function messages(topic, values) {
             : wanted.live && !failure
               ? t('livenow', {n: count(LIVE_ROWS)})
               : answer && found
-                ? rest || shown.cut || wanted.from.includes(':')
+                ? rest || hasGap || wanted.from.includes(':')
                   ? t('shownof', {...facts, total: count(scope.stored)})
                   : tn('shownall', found)
                 : null;
     renew(
       said,
       words ? h('span', {}, words) : null,
-      searching &&
-        answer &&
-        h('span', {class: unexamined > 0 && 'warntext'}, t('rec_unexamined', {n: count(unexamined)})),
+      searching && shown.cut > 0 && h('span', {}, t('latestshown', {n: count(shown.listed.length)})),
+      searching && unexamined > 0 && h('span', {class: 'warntext'}, t('rec_unexamined', {n: count(unexamined)})),
       searching && looked < total ? h('progress', {max: total, value: looked, 'aria-label': t('progress')}) : null,
       reading && searching && answer ? h('button', {id: 'stop', onclick: stop}, t('stop')) : null,
       shown.quotaWait ? h('span', {class: 'warntext'}, t('quotawait', {n: count(shown.quotaWait)})) : null,
@@ -361,6 +362,7 @@ export function messages(topic, values) {
             t(searching ? 'searchon' : wanted.from === 'latest' ? 'older' : 'newer'),
           )
         : null,
+      hasGap && !wanted.live && h('button', {onclick: read}, t('readagain')),
     );
   }
 

@@ -58,12 +58,13 @@ export function queryForm(current, go) {
   };
   inputs.find.setAttribute('aria-label', t('find'));
   const starts = {offset, time};
+  let shown = {};
   const live = h(
     'button',
     {
       type: 'button',
       class: 'live',
-      onclick: () => go({...current(), from: 'latest', until: '', live: current().live ? '' : 'true'}),
+      onclick: () => go({...current(), ...typed(), from: 'latest', until: '', live: current().live ? '' : 'true'}),
     },
     t('live'),
   );
@@ -111,6 +112,10 @@ export function queryForm(current, go) {
   );
   until.addEventListener('invalid', () => unfold(true));
 
+  function typed() {
+    return Object.fromEntries(Object.entries(inputs).map(([name, input]) => [name, input.value]));
+  }
+
   function unfold(open) {
     more.setAttribute('aria-expanded', open);
     filters.hidden = !open;
@@ -146,7 +151,7 @@ export function queryForm(current, go) {
       open: '',
       partition: partition.value,
       from: start,
-      ...Object.fromEntries(Object.entries(inputs).map(([name, input]) => [name, input.value])),
+      ...typed(),
       until: ms(until),
       limit: limit.value,
       live: start === 'latest' && !until.value ? current().live : '',
@@ -187,7 +192,9 @@ export function queryForm(current, go) {
       if (![...limit.options].some(({value}) => value === query.limit))
         limit.append(h('option', {value: query.limit}, query.limit));
       limit.value = query.limit;
-      for (const [name, input] of Object.entries(inputs)) input.value = query[name];
+      // Opening a record changes the address too, and must not discard a search that is being typed.
+      for (const [name, input] of Object.entries(inputs)) if (query[name] !== shown[name]) input.value = query[name];
+      shown = query;
       partition.value = query.partition;
       fill(
         chips,

@@ -2,6 +2,7 @@
 
 import {h, fill} from '../dom.js';
 import {actionDialog, withName} from '../dialog.js';
+import {drafts} from '../drafts.js';
 import {post} from '../net.js';
 import {t, addWords} from '../words.js';
 import {changesOf, schemaText} from './schema-changes.js';
@@ -46,15 +47,15 @@ addWords({
 export const FORMATS = {AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema'};
 const FILES = {AVRO: 'schema.avsc', PROTOBUF: 'schema.proto', JSON: 'schema.json'};
 
-/** The text of each subject's dialog, until it is registered. */
-const drafts = new Map();
-
 /**
  * @param latest the subject's latest version, if it has one
  * @param done called with a message after the registration
  */
 export function registerDialog(subject, latest, done) {
-  const draft = drafts.get(subject) ?? {format: latest?.format ?? 'AVRO', schema: schemaText(latest?.schema ?? '')};
+  const draft = drafts.get('schema ' + subject) ?? {
+    format: latest?.format ?? 'AVRO',
+    schema: schemaText(latest?.schema ?? ''),
+  };
   const format = h(
     'select',
     {name: 'format'},
@@ -66,7 +67,7 @@ export function registerDialog(subject, latest, done) {
   const values = () => ({subject, format: format.value, schema: text.value});
 
   function edited() {
-    drafts.set(subject, values());
+    drafts.set('schema ' + subject, values());
     fill(verdict);
   }
 
@@ -131,7 +132,7 @@ export function registerDialog(subject, latest, done) {
     async submit() {
       if (!(await check())) throw new Error(t('sc_notregistered'));
       const {version, id, created} = await post('schema/register', values());
-      drafts.delete(subject);
+      drafts.delete('schema ' + subject);
       done(t(created ? 'sc_registered' : 'sc_existing', {subject, version, id: String(id)}));
     },
   });

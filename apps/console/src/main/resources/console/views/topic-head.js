@@ -82,7 +82,6 @@ export function topicHead(topic, done, written) {
     },
     beat: totals.beat,
     close() {
-      form.close();
       for (const kind of ['pointerdown', 'keyup']) document.removeEventListener(kind, leave);
     },
   };

@@ -2,22 +2,20 @@
 
 import {h, fill} from '../dom.js';
 import {commandLine} from '../dialog.js';
-import {t, currentLanguage} from '../words.js';
+import {drafts} from '../drafts.js';
+import {t} from '../words.js';
 import {startsLikeJson} from './json.js';
 import {noticesOf, writtenText} from './record-placement.js';
 import {idempotentWriter, jsonCheck, rawChoice} from './record-write.js';
 
 const ALL = 'all';
 
-/** The content of the form while the view is rebuilt in another language; otherwise null. */
-let kept = null;
+const EMPTY = {open: false, partition: '', key: '', value: '', tombstone: false, headers: []};
 
 /** @param done called after a record has been written */
 export function writer(topic, done) {
-  const language = currentLanguage();
-  const draft =
-    kept?.topic === topic ? kept : {open: false, partition: '', key: '', value: '', tombstone: false, headers: []};
-  kept = null;
+  const name = 'record ' + topic;
+  const draft = drafts.get(name) ?? EMPTY;
 
   const said = h('p', {role: 'status'});
   const code = h('code');
@@ -35,7 +33,7 @@ export function writer(topic, done) {
   const write = idempotentWriter();
   const form = h(
     'form',
-    {class: 'stack record-writer', oninput: refresh, onsubmit: submit},
+    {class: 'stack record-writer', oninput: edited, onkeydown: advance, onsubmit: submit},
     h(
       'div',
       {class: 'row'},
@@ -63,7 +61,7 @@ export function writer(topic, done) {
     form,
   );
 
-  function headerRow([name, text]) {
+  function headerRow([header, text]) {
     const row = h(
       'div',
       {class: 'row'},
@@ -71,7 +69,7 @@ export function writer(topic, done) {
         'label',
         {class: 'field wide-field'},
         t('rec_headername'),
-        h('input', {value: name, required: true, pattern: '[^=]+', autocomplete: 'off'}),
+        h('input', {value: header, required: true, pattern: '[^=]+', autocomplete: 'off'}),
       ),
       h('label', {class: 'field wide-field'}, t('rec_headervalue'), h('input', {value: text, autocomplete: 'off'})),
       h(
@@ -83,7 +81,7 @@ export function writer(topic, done) {
           title: t('rec_removeheader'),
           onclick: () => {
             row.remove();
-            refresh();
+            edited();
           },
         },
         '✕',
@@ -109,9 +107,22 @@ export function writer(topic, done) {
     };
   }
 
+  function edited() {
+    drafts.set(name, typed());
+    refresh();
+  }
+
+  /** Enter in the key would write a record whose value has not been typed yet. */
+  function advance(event) {
+    if (event.key === 'Enter' && event.target === key && !event.isComposing && !value.disabled && !value.value) {
+      event.preventDefault();
+      value.focus();
+    }
+  }
+
   function refresh() {
     const record = typed();
-    const option = (name, text) => (text.startsWith('-') ? `${name}=${text}` : [name, text]);
+    const option = (flag, text) => (text.startsWith('-') ? `${flag}=${text}` : [flag, text]);
     value.disabled = record.tombstone;
     code.textContent = commandLine(
       'produce',
@@ -130,12 +141,13 @@ export function writer(topic, done) {
     const values = {topic, partition: record.partition, key: record.key};
     if (!record.tombstone) values.value = record.value;
     if (raw.isChosen()) values.raw = true;
-    record.headers.forEach(([name, text], i) =>
-      Object.assign(values, {[`header.${i}.key`]: name, [`header.${i}.value`]: text}),
+    record.headers.forEach(([header, text], i) =>
+      Object.assign(values, {[`header.${i}.key`]: header, [`header.${i}.value`]: text}),
     );
     try {
       if (startsLikeJson(values.value ?? '')) json.verify();
       const written = await write('messages', values);
+      drafts.delete(name);
       said.className = 'goodtext';
       fill(said, writtenText(written), noticesOf(written));
       done();
@@ -159,9 +171,6 @@ export function writer(topic, done) {
         h('option', {value: ALL, selected: chosen === ALL}, t('place_all')),
         Array.from({length: n}, (_, i) => h('option', {value: i, selected: String(i) === chosen}, String(i))),
       );
-    },
-    close() {
-      kept = currentLanguage() === language ? null : typed();
     },
   };
 }

@@ -159,7 +159,7 @@ final class ClusterApi {
         || permissions.showsOnCluster(AclOperation.CREATE);
   }
 
-  private record Counts(int leads, int copies, int behind) {
+  record Counts(int leads, int copies, int behind) {
     static Counts of(PartitionSummary summary, NodeId broker) {
       PartitionSummary.BrokerCounts counts = summary.of(broker);
       return new Counts(counts.leads(), counts.replicas(), counts.behind());
