@@ -7,7 +7,7 @@ export default async function ({page, broker, check, until}) {
   await write(5, 'first');
   await page.goto(`${broker.url}/#/topics/drafts`);
 
-  await page.getByText('Write a record').click();
+  await page.getByRole('button', {name: 'Write a record'}).click();
   const form = page.locator('.record-writer');
   await form.locator('[name=key]').fill('k');
   await page.keyboard.press('Enter');

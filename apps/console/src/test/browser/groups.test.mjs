@@ -55,6 +55,7 @@ export default async function ({page, broker, check, until, capture}) {
   await shows('the records of a partition are opened', 'record 8');
   await page.goBack();
   await post('topic/truncate', {topic: 'groups-orders', partition: 0, to: 'offset:4', confirm: 'groups-orders'});
+  await page.reload();
   await click('Undo');
   await showsCommand("group reset 'groups <b>' --topic groups-orders --partition 0 --to 2");
   await submit('Undo the reset');

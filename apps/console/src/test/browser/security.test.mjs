@@ -119,6 +119,11 @@ export default async function ({page, broker: shared, startBroker, check, until,
   await submit();
   await shows('an edit keeps what another administrator has changed', rows.filter({hasText: 'Produce rate: 20 MB/s'}).getByText('Request time: 12.5 %'));
   await click('Edit: User ann');
+  await send('admin', 'secret', 'security/quotas/set', {user: 'ann', request_percentage: 30});
+  await enter({producer_byte_rate: '20MiB', request_percentage: '40'});
+  await confirm();
+  await shows('an edit of a limit that has changed is rejected', dialog.getByRole('alert').filter({hasText: 'changed'}));
+  await send('admin', 'secret', 'security/quotas/set', {user: 'ann', request_percentage: 12.5});
   await enter({request_percentage: ''});
   await submit();
   await shows('one limit is cleared', rows.filter({hasText: 'Produce rate: 20 MB/s', hasNotText: 'Request time'}));

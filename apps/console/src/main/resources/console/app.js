@@ -187,6 +187,7 @@ function turn() {
 async function logIn() {
   Object.assign(state, {pulse: null, events: [], lastEvent: 0, silent: null, findings: null});
   drafts.clear();
+  sessionStorage.removeItem('dure.resets');
   isSessionLost = Date.now() - enteredAt < LOST_SESSION_MS;
   await new Promise(entered => {
     enter = entered;

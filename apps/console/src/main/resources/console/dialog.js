@@ -76,7 +76,7 @@ export function valuesOf(form) {
  * With a `preview`, the dialog shows the result of `preview.load(preview.values(data))`, and can be submitted only while
  * that result matches the form. `values` returns null while the form is incomplete.
  *
- * `unchanged()` reads again what the user's decision rests on, just before `submit`. If it resolves to false, nothing is
+ * `unchanged(data)` reads again what the user's decision rests on, just before `submit`. If it resolves to false, nothing is
  * submitted. A `preview` may provide it. The dialog ends when the URL changes or the session ends (app.js).
  */
 export function actionDialog({
@@ -134,7 +134,7 @@ export function actionDialog({
         submitting = true;
         enable();
         try {
-          if (unchanged && !(await unchanged())) throw new Error(t('changedmeanwhile'));
+          if (unchanged && !(await unchanged(data))) throw new Error(t('changedmeanwhile'));
           if (dialog.open) await submit(data);
           dialog.close();
         } catch (failure) {

@@ -18,7 +18,7 @@ addWords({
     dl_notopic:
       'The group has no dead-letter topic, so dead records are skipped. To keep them, set errors.deadletterqueue.topic.name on the group.',
     dl_denied: 'You do not have permission to read the dead-letter topic {topic}.',
-    dl_gone: 'Source deleted',
+    dl_gone: 'Source deleted; an earlier redrive may have completed it',
     dl_unread: 'Not in the queue',
     dl_unknown: 'state unknown',
     dl_unknownhint: 'The record may have been completed since. A redrive can then deliver it again.',
@@ -38,7 +38,7 @@ addWords({
     dl_notopic:
       '이 그룹에는 데드 레터 토픽이 없어 실패한 레코드를 건너뜁니다. 보관하려면 그룹에 errors.deadletterqueue.topic.name을 설정하세요.',
     dl_denied: '데드 레터 토픽({topic})을 읽을 권한이 없습니다.',
-    dl_gone: '원본 삭제됨',
+    dl_gone: '원본 삭제됨. 이전에 다시 전달되어 완료되었을 수 있습니다',
     dl_unread: '큐에 없음',
     dl_unknown: '상태 알 수 없음',
     dl_unknownhint: '이 레코드는 이미 처리되었을 수 있습니다. 이 경우에도 다시 전달될 수 있습니다.',

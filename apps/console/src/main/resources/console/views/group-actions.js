@@ -64,9 +64,14 @@ addWords({
   },
 });
 
-const RESETS_KEPT = 20;
-/** The last reset of each group as {user, at, result}, oldest first. It outlasts the page, so that Undo does. */
-const resets = new Map();
+const RESETS_KEPT = 5;
+/** The last reset of each group as {user, at, result}, oldest first. It lasts as long as the browser's tab and the login, so that Undo does. */
+const resets = () => new Map(JSON.parse(sessionStorage.getItem('dure.resets')));
+
+function setReset(group, reset) {
+  const others = [...resets()].filter(([name]) => name !== group).slice(-RESETS_KEPT);
+  sessionStorage.setItem('dure.resets', JSON.stringify(reset ? [...others, [group, reset]] : others));
+}
 
 const totals = ({skipped, repeated, uncounted}) =>
   t('ga_totals', {skipped: figure(skipped, uncounted), repeated: count(repeated)}) +
@@ -85,7 +90,7 @@ function effect({distance, uncounted}) {
 
 /** Returns the result of the user's last reset of a group, and its Undo button, which calls `done` with a message. */
 export function lastOutcome(group, user, done) {
-  const last = resets.get(group);
+  const last = resets().get(group);
   if (!last || last.user !== user) return null;
   return [
     h('span', {class: 'goodtext'}, t('ga_done', {time: clock(last.at)}), ' ', totals(last.result)),
@@ -149,9 +154,7 @@ export function resetOffsets({id: group, topicNames, commits}, user, done) {
     ],
     async submit(data) {
       const result = await post('group/reset', values(data));
-      resets.delete(group);
-      resets.set(group, {user, at: Date.now(), result});
-      if (resets.size > RESETS_KEPT) resets.delete(resets.keys().next().value);
+      setReset(group, {user, at: Date.now(), result});
       done();
     },
   });
@@ -181,7 +184,7 @@ function undoReset(group, undo, done) {
       ]),
     async submit() {
       await post('group/undo', {group, ...undo});
-      resets.delete(group);
+      setReset(group, null);
       done(t('ga_undone'));
     },
   });
@@ -211,7 +214,7 @@ export function deleteGroup(group) {
     command: () => ['group', 'delete', withName(group)],
     async submit(data) {
       await post('group/delete', {group, confirm: data.get('confirm')});
-      resets.delete(group);
+      setReset(group, null);
       location.hash = '#/groups';
     },
   });

@@ -4,6 +4,7 @@
 import {h, fill, renew, isSelected, count} from '../dom.js';
 import {expectTopic, getWithinQuota, pause} from '../net.js';
 import {t, tn} from '../words.js';
+import {deletedLink} from './deleted.js';
 import {recordDialog} from './record.js';
 import {exportDialog} from './record-export.js';
 import {copy, linkTo} from './record-io.js';
@@ -330,7 +331,7 @@ export function messages(topic, values) {
     renew(
       notes,
       missing
-        ? h('p', {class: 'empty'}, t('notopic', {topic}))
+        ? h('p', {class: 'empty'}, t('notopic', {topic}), ' ', deletedLink())
         : failure
           ? h('p', {class: 'badtext', role: 'alert'}, t('failed', {why: failure.message}))
           : null,
@@ -382,6 +383,7 @@ export function messages(topic, values) {
     const [kind, offset] = wanted.from.split(':');
     if (kind === 'offset' && answer.stored > 0 && Number(offset) >= answer.endOffset)
       return t('rec_beyond', {offset, first: answer.startOffset, last: answer.endOffset - 1});
+    if (/^[\w.]+\s*[=<>!]/.test(wanted.find)) return `${t('notfound')} ${t('rec_usefield')}`;
     if (isSearch(wanted)) return t('notfound');
     if (answer.stored > 0) return t('nomessages');
     return t(answer.deleted > 0 ? 'alldeleted' : 'neverwritten');

@@ -11,7 +11,13 @@ export function positionFields(label, choices) {
       'label',
       {class: 'field'},
       t('offset'),
-      h('input', {name: 'offset', inputmode: 'numeric', pattern: '\\d{1,18}', required: true, autocomplete: 'off'}),
+      h('input', {
+        name: 'offset',
+        inputmode: 'numeric',
+        pattern: '\\d{1,18}|\\d{1,3}(,\\d{3}){1,5}',
+        required: true,
+        autocomplete: 'off',
+      }),
     ),
     time: h(
       'label',
@@ -54,8 +60,8 @@ export function partitionField(total) {
 /** Returns the position in a form, as the API (`to`) and the command line (`word`) write it, or null if it is incomplete. */
 export function positionOf(data) {
   const kind = data.get('kind');
-  if (kind === 'offset')
-    return data.get('offset') ? {to: 'offset:' + data.get('offset'), word: data.get('offset')} : null;
+  const offset = data.get('offset')?.replaceAll(',', '');
+  if (kind === 'offset') return offset ? {to: 'offset:' + offset, word: offset} : null;
   if (kind !== 'time') return {to: kind, word: kind};
   const time = new Date(data.get('time'));
   return time.getTime() >= 0 ? {to: 'time:' + time.getTime(), word: time.toISOString().replace('.000', '')} : null;

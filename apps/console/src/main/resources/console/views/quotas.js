@@ -1,7 +1,7 @@
 // The Quotas tab of the Security view. In an entity, an empty name denotes the default.
 
 import {h, bytes} from '../dom.js';
-import {post} from '../net.js';
+import {get, post} from '../net.js';
 import {t} from '../words.js';
 import {field, choice, pair, rowButton, actionTable, securityDialog, hasOptionLike} from './security-forms.js';
 
@@ -67,7 +67,7 @@ const decimal = n => n.toLocaleString('en-US', {useGrouping: false, maximumFract
 function parse(key, text) {
   const {unit} = LIMITS[key];
   const [, number, suffix = ''] =
-    (unit === 'size' ? /^(\d+(?:\.\d+)?) ?([KMG]?)B?$/i : /^(\d+(?:\.\d+)?)$/).exec(text) ?? [];
+    (unit === 'size' ? /^(\d+(?:\.\d+)?) ?(?:([KMG])i?)?B?$/i : /^(\d+(?:\.\d+)?)$/).exec(text) ?? [];
   const value = unit === 'size' ? Math.round(number * SIZES[suffix.toUpperCase()]) : Number(number);
   if (!(value > 0)) throw new Error(t('sec_invalidlimit', {name: t('sec_' + key), unit: t('sec_unit_' + unit)}));
   return decimal(value);
@@ -111,12 +111,25 @@ function alter(entity, changes) {
   });
 }
 
+async function limitsOf(entity) {
+  const filter = Object.entries(entity)
+    .map(([type, name]) => `${type} ${name || 'default'}`)
+    .join(' ');
+  const {quotas} = await get('security/quotas', {filter});
+  return quotas.find(it => JSON.stringify(it.entity) === JSON.stringify(entity))?.limits ?? {};
+}
+
 function setDialog(title, fields, entityOf, done, limits = {}) {
   return securityDialog({
     title,
     button: t('sec_save'),
     fields,
     command: data => quotaCommand('set', entityOf(data), changedLimits(data, limits)),
+    async unchanged(data) {
+      if (Object.keys(limits).length === 0) return true;
+      const now = await limitsOf(entityOf(data));
+      return changedLimits(data, limits).every(([key]) => now[key] === limits[key]);
+    },
     async submit(data) {
       const changes = changedLimits(data, limits);
       // The broker rejects a new quota without limits.

@@ -68,6 +68,6 @@ record LocalSecurity(Path first) {
     Optional<String> password = isTerminal ? AdminFiles.password(first) : Optional.empty();
     return password
         .map(text -> List.of(connect, "user admin  password " + text))
-        .orElse(List.of(connect));
+        .orElse(List.of(connect, "that file also has the password for the console"));
   }
 }
