@@ -79,6 +79,11 @@ final class UndrawnSettings {
           keys(
               "Only the registry's topic can have it, and the registry sets it", "registry.enable"),
           keys("It is only shown to users", "description"),
+          keys(
+              "They reject the records of all workloads except that of ValidationSimulation",
+              "schema.validation",
+              "record.rule",
+              "confluent.*"),
           keys("It makes the registry reject IDs, which SchemaOriginTest covers", "registry.id"),
           keys("Runs need several restore points within a few seconds", "backup.interval.ms"),
           keys(
