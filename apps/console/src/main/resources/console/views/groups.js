@@ -103,7 +103,8 @@ function one(main, group, state) {
     body,
   );
 
-  fill(said, lastOutcome(group, state.pulse?.user, done));
+  /** After a reload, the user is known only with the first pulse. */
+  let isFirstBeat = true;
 
   function done(message) {
     fill(said, message ? h('span', {class: 'goodtext'}, message) : lastOutcome(group, state.pulse.user, done));
@@ -191,7 +192,13 @@ function one(main, group, state) {
       ];
     },
   );
-  return {beat};
+  return {
+    beat(now, changed) {
+      if (isFirstBeat) fill(said, lastOutcome(group, now.pulse.user, done));
+      isFirstBeat = false;
+      return beat(now, changed);
+    },
+  };
 }
 
 function memberTable(g) {

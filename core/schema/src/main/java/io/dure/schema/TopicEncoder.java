@@ -14,6 +14,15 @@ import java.util.function.Predicate;
  * message for the user, and may block while they fetch a schema.
  */
 public final class TopicEncoder {
+  /** The topic's schema cannot be read, so the data may well be valid. */
+  public static final class Unavailable extends IllegalArgumentException {
+    private static final long serialVersionUID = 1L;
+
+    private Unavailable(IllegalArgumentException cause) {
+      super(cause.getMessage(), cause);
+    }
+  }
+
   private final RecordPart part;
   private final String subject;
   private final Predicate<SchemaId> isOfSubject;
@@ -43,10 +52,14 @@ public final class TopicEncoder {
       return Optional.empty();
     }
     String subject = SubjectVersions.subjectOf(topic, part);
-    return SchemaEncoder.attempt(
-            "cannot find out whether the subject " + subject + " exists",
-            () -> registry.subject(subject))
-        .map(it -> new TopicEncoder(registry, part, subject, it, maxHeapBytes));
+    try {
+      return SchemaEncoder.attempt(
+              "cannot find out whether the subject " + subject + " exists",
+              () -> registry.subject(subject))
+          .map(it -> new TopicEncoder(registry, part, subject, it, maxHeapBytes));
+    } catch (IllegalArgumentException e) {
+      throw new Unavailable(e);
+    }
   }
 
   /** Like the other method, for a process that does nothing else. */

@@ -26,6 +26,12 @@ final class ConfigExchanges {
           "deletion.protection",
           "description",
           "restore.window.ms",
+          "record.rule",
+          "schema.validation",
+          "confluent.key.schema.validation",
+          "confluent.key.subject.name.strategy",
+          "confluent.value.schema.validation",
+          "confluent.value.subject.name.strategy",
           "share.deliver.later.enable",
           "share.retention.bytes");
 

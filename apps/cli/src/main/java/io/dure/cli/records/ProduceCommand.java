@@ -14,6 +14,7 @@ import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.config.TopicKeys;
 import io.dure.contract.TopicContract;
+import io.dure.schema.TopicEncoder;
 import io.dure.text.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -303,7 +304,14 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
         inputError = Optional.of(String.valueOf(e.getMessage()));
       } catch (IOException | RuntimeException | OutOfMemoryError e) {
         // The main thread would otherwise wait for the end of the input forever.
-        inputError = Optional.of("cannot read the input: " + FailureText.message(e));
+        Optional<String> outage =
+            isCausedBy(e, TopicEncoder.Unavailable.class)
+                ? cluster.connection().lostMajority()
+                : Optional.empty();
+        inputError =
+            outage
+                .map(it -> "record %d was not acknowledged: %s".formatted(recordCount + 1, it))
+                .or(() -> Optional.of("cannot read the input: " + FailureText.message(e)));
       }
       pending.put(Optional.empty());
     } catch (InterruptedException e) {

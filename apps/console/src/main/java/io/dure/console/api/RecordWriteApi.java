@@ -24,6 +24,7 @@ import io.dure.rpc.RegistryQuery;
 import io.dure.rpc.RegistryResponse;
 import io.dure.schema.SchemaId;
 import io.dure.schema.SchemaId.RecordPart;
+import io.dure.schema.TopicEncoder;
 import io.dure.text.JsonWriter;
 import io.dure.wire.KeyHash;
 import java.nio.ByteBuffer;
@@ -271,6 +272,8 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
     }
     try {
       return editor.encoderFor(query.user(), topic.name()).apply(record);
+    } catch (TopicEncoder.Unavailable e) {
+      throw new ClusterClient.Rejected(String.valueOf(e.getMessage()));
     } catch (IllegalArgumentException e) {
       throw new Query.InvalidQueryException(String.valueOf(e.getMessage()));
     }

@@ -15,6 +15,7 @@ import io.dure.metadata.TopicImage;
 import io.dure.operations.ClusterClient.Rejected;
 import io.dure.operations.NodeView;
 import io.dure.rpc.RecordContent;
+import io.dure.schema.TopicEncoder;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.text.Json;
@@ -105,6 +106,8 @@ public record TopicPosts(NodeView nodeView, UserClients clients, RecordEditor ed
     for (Posted record : records) {
       try {
         encoded.add(new Posted(encoder.apply(record.content()), record.partition()));
+      } catch (TopicEncoder.Unavailable e) {
+        throw new Rejected(String.valueOf(e.getMessage()));
       } catch (IllegalArgumentException e) {
         String prefix = records.size() == 1 ? "" : "records[" + encoded.size() + "]: ";
         throw new IllegalArgumentException(prefix + e.getMessage(), e);

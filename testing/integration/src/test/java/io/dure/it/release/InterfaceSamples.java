@@ -111,7 +111,7 @@ final class InterfaceSamples {
         "schema check size " + size,
         "schema register orders " + sizes + " --reference Size=size",
         "schema list",
-        "schema scan orders",
+        "schema scan orders --since 2999-01-01",
         "schema show orders",
         "schema register unused " + size,
         "schema delete unused --permanent --yes");
