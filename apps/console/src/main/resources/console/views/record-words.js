@@ -97,8 +97,7 @@ addWords({
     rec_csv: 'CSV (for spreadsheets)',
     rec_exportcount_1: 'Exports the listed record, with its complete key, value and headers.',
     rec_exportcount: 'Exports the {n} listed records, with their complete keys, values and headers.',
-    rec_exportmore:
-      'The list is not complete. To export all results, load the rest or use the command, which writes JSON lines.',
+    rec_exportmore: 'The list is not complete. To export all results, load the rest or use the command.',
     rec_exported: '{n} of {all} …',
     rec_exportlarge: 'The export exceeds {size}. List fewer records, or use the command.',
     rec_addheader: 'Add header',
@@ -179,7 +178,7 @@ addWords({
     rec_exportcount_1: '목록에 있는 레코드 1개의 키, 값, 헤더를 생략 없이 내보냅니다.',
     rec_exportcount: '목록에 있는 레코드 {n}개의 키, 값, 헤더를 생략 없이 내보냅니다.',
     rec_exportmore:
-      '목록에 없는 결과가 더 있을 수 있습니다. 모두 내보내려면 나머지를 불러오거나 JSON lines를 출력하는 아래 명령을 사용하세요.',
+      '목록에 없는 결과가 더 있을 수 있습니다. 모두 내보내려면 나머지를 불러오거나 아래 명령을 사용하세요.',
     rec_exported: '{all}개 중 {n}개 …',
     rec_exportlarge: '내보낼 데이터가 한도({size})를 초과합니다. 레코드 수를 줄이거나 명령을 사용하세요.',
     rec_addheader: '헤더 추가',

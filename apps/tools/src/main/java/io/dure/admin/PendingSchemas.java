@@ -14,13 +14,9 @@ import io.dure.schema.rules.ParsedSchema;
 import io.dure.schema.rules.SchemaText;
 import io.dure.schema.rules.SchemaType;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
-import java.util.Set;
 
 /**
  * Checks a schema that the registry cannot check yet, because the same plan changes its references
@@ -137,8 +133,7 @@ public final class PendingSchemas {
       RegistrySchema schema,
       ParseOptions options)
       throws InvalidSchemaException {
-    var texts = new LinkedHashMap<String, String>();
-    addReferences(registry, pending, schema, new HashSet<>(), texts);
+    var texts = schema.referencedTexts(it -> target(registry, pending, it));
     return ParsedSchema.parse(
         new SchemaText(SchemaType.valueOf(schema.type()), schema.text(), texts), options);
   }
@@ -150,32 +145,20 @@ public final class PendingSchemas {
    */
   public static List<DeclaredType> types(
       RegistryClient registry, Map<String, RegistrySchema> pending, RegistrySchema schema) {
-    var texts = new LinkedHashMap<String, String>();
-    addReferences(registry, pending, schema, new HashSet<>(), texts);
+    var texts = schema.referencedTexts(it -> target(registry, pending, it));
     return RegisteredSchema.parse(new BuiltInRegistry.Found(0, schema.type(), schema.text(), texts))
         .types();
   }
 
-  private static void addReferences(
-      RegistryClient registry,
-      Map<String, RegistrySchema> pending,
-      RegistrySchema schema,
-      Set<String> seen,
-      SequencedMap<String, String> texts) {
-    for (Reference reference : schema.references()) {
-      if (seen.add(reference.name())) {
-        RegistrySchema target =
-            resolve(registry, pending, reference)
-                .or(() ->
-                    registry
-                        .version(reference.subject(), reference.version())
-                        .map(RegistryResponse.Entry::schema))
-                .orElseThrow(() ->
-                    new IllegalArgumentException(
-                        "the reference to %s does not exist".formatted(reference.subject())));
-        addReferences(registry, pending, target, seen, texts);
-        texts.put(reference.name(), target.text());
-      }
-    }
+  private static RegistrySchema target(
+      RegistryClient registry, Map<String, RegistrySchema> pending, Reference reference) {
+    return resolve(registry, pending, reference)
+        .or(() ->
+            registry
+                .version(reference.subject(), reference.version())
+                .map(RegistryResponse.Entry::schema))
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "the reference to %s does not exist".formatted(reference.subject())));
   }
 }
