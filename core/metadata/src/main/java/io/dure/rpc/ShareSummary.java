@@ -17,7 +17,8 @@ import java.util.Optional;
  * @param deleted the total number of offsets that were deleted from the log before they were
  *     acknowledged or archived
  * @param dead the records in the log that have failed and have not been redriven, as far as known
- * @param deadFrom the offset from which every dead record is known; empty if none is
+ * @param deadFrom the offset from which every dead record is known, even if it has been deleted;
+ *     empty if none is
  * @param incomplete the dead letters since the last reset that lack part of their record, or were
  *     omitted to end a cycle. Stored only together with {@code deadFrom}
  */

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -68,21 +69,42 @@ public final class RecordRemedies {
 
   /** Describes each of the offsets, which should be in ascending order. */
   public List<Entry> describe(List<Long> offsets) {
-    List<Entry> entries = offsets.stream().map(this::describe).toList();
+    return describe(offsets, Set.of());
+  }
+
+  /**
+   * @param removed the offsets from the log start offset on at which the log has no record
+   */
+  public List<Entry> describe(List<Long> offsets, Set<Long> removed) {
+    List<Entry> entries =
+        offsets.stream().map(it -> removed.contains(it) ? describeGone(it) : describe(it)).toList();
     records.settle();
     return entries;
   }
 
   private Entry describe(long offset) {
     PendingRecord record = records.open(offset);
-    if (record != null) {
+    if (offset < window.logStart() && (record == null || record.state() == RecordState.DEAD)) {
+      return describeGone(offset);
+    } else if (record != null) {
       return entry(record);
+    } else if (offset >= window.end()) {
+      return Entry.of(offset, Standing.NOT_READ);
     }
-    Standing standing = offset < deadFrom ? Standing.UNKNOWN : Standing.COMPLETED;
-    if (offset < window.logStart() || offset >= window.end()) {
-      standing = offset < window.logStart() ? Standing.DELETED : Standing.NOT_READ;
-    }
-    return Entry.of(offset, standing);
+    return Entry.of(offset, offset < deadFrom ? Standing.UNKNOWN : Standing.COMPLETED);
+  }
+
+  /**
+   * Describes a record that the log no longer has. Pending records that were deleted are only
+   * counted, so a completion is certain only while that count is zero.
+   */
+  private Entry describeGone(long offset) {
+    boolean isCompleted =
+        offset >= deadFrom
+            && offset < window.end()
+            && window.deleted() == 0
+            && records.open(offset) == null;
+    return Entry.of(offset, isCompleted ? Standing.COMPLETED : Standing.DELETED);
   }
 
   /**
@@ -114,9 +136,13 @@ public final class RecordRemedies {
     return list(offset, max, it -> it.pending > 0, it -> it.state().isPending());
   }
 
-  /** Returns the first dead records from {@code offset} on. */
+  /** Returns the first dead records from {@code offset} on, without the deleted ones. */
   public List<Entry> dead(long offset, int max) {
-    return list(offset, max, it -> it.dead > 0, it -> it.state() == RecordState.DEAD);
+    return list(
+        Math.max(offset, window.logStart()),
+        max,
+        it -> it.dead > 0,
+        it -> it.state() == RecordState.DEAD);
   }
 
   /** Returns the first records that block their key and are not blocked themselves. */
@@ -192,6 +218,11 @@ public final class RecordRemedies {
   /** Completes a record as if it had been accepted. */
   public boolean skip(long offset) {
     return change(offset, window::complete);
+  }
+
+  /** Counts a record that the log no longer has as deleted. */
+  public boolean dropDeleted(long offset) {
+    return change(offset, window::completeAsDeleted);
   }
 
   /** Archives a record as if it had been rejected. */

@@ -303,14 +303,7 @@ public final class SharePartition {
     if (settings.deadLetterTopic().isPresent()) {
       record.setState(reason);
     } else {
-      completeAsDead(record);
-    }
-  }
-
-  private void completeAsDead(PendingRecord record) {
-    window.complete(record);
-    if (record.offset() >= window.logStart()) {
-      record.setState(RecordState.DEAD);
+      window.completeAsDead(record);
     }
   }
 
@@ -345,7 +338,7 @@ public final class SharePartition {
     for (DeadLetter letter : letters) {
       PendingRecord record = records.get(letter.offset());
       Check.that(record.state().isArchiving(), "a dead letter's record was not being archived");
-      completeAsDead(record);
+      window.completeAsDead(record);
     }
   }
 
@@ -389,16 +382,7 @@ public final class SharePartition {
     if (forgotten > 0) {
       // The pages are stored first. If the summary is lost, these records count as completed.
       deadFrom = Math.max(deadFrom, forgotten);
-      records.visit(
-          0,
-          forgotten,
-          it -> it.dead > 0,
-          record -> {
-            if (record.state() == RecordState.DEAD) {
-              record.setState(RecordState.COMPLETE);
-            }
-            return true;
-          });
+      window.forgetDead(forgotten);
     }
     int mode = KnownRecords.mode(settings, readsTimes);
     return records.takeChanges(
@@ -416,8 +400,8 @@ public final class SharePartition {
         window.nextDueMs(),
         failed,
         window.deleted(),
-        counts.dead,
-        Optional.of(Math.max(deadFrom, window.logStart())),
+        window.deadRecords(),
+        Optional.of(deadFrom),
         incomplete);
   }
 

@@ -49,6 +49,10 @@ public final class Window {
   private long logStart;
   private long localStart;
   private long deleted;
+
+  /** The dead records below the log start offset. */
+  private int deletedDead;
+
   private long wallMs;
 
   Window(ShareSummary summary, PendingRecords records, boolean keyOrder, long seed) {
@@ -78,6 +82,11 @@ public final class Window {
   /** Returns the total number of offsets that were deleted before their completion. */
   public long deleted() {
     return deleted;
+  }
+
+  /** Returns the number of dead records that the log still has. */
+  int deadRecords() {
+    return records.counts.dead - deletedDead;
   }
 
   long sizeBytes() {
@@ -346,7 +355,10 @@ public final class Window {
     localStart = offset > logStart ? offset : 0;
   }
 
-  /** Counts and drops the waiting records below the log start offset, and drops the dead ones. */
+  /**
+   * Counts and drops the waiting records below the log start offset. The dead ones remain, because
+   * they could otherwise not be told from those that a redrive has completed.
+   */
   public void onLogStart(long offset) {
     if (offset <= logStart) {
       return;
@@ -358,7 +370,7 @@ public final class Window {
           if (record.state().isWaiting()) {
             completeAsDeleted(record);
           } else if (record.state() == RecordState.DEAD) {
-            record.setState(RecordState.COMPLETE);
+            deletedDead++;
           }
         });
     records.settle();
@@ -371,6 +383,21 @@ public final class Window {
     }
   }
 
+  /** Forgets the dead records before an offset. */
+  void forgetDead(long offset) {
+    records.visit(
+        0,
+        offset,
+        it -> it.dead > 0,
+        record -> {
+          if (record.state() == RecordState.DEAD) {
+            deletedDead -= record.offset() < logStart ? 1 : 0;
+            record.setState(RecordState.COMPLETE);
+          }
+          return true;
+        });
+  }
+
   /** Makes a completed offset pending again. Returns false if it is pending or not scanned yet. */
   boolean reopen(long offset) {
     PendingRecord known = offset < end ? records.open(offset) : null;
@@ -378,6 +405,7 @@ public final class Window {
       return false;
     }
     if (known != null) {
+      deletedDead -= offset < logStart ? 1 : 0;
       known.setState(RecordState.COMPLETE);
     }
     records.wakeAt(records.add(offset), 0, false);
@@ -436,10 +464,8 @@ public final class Window {
 
   /** Lets a record that no member holds wait for its next delivery. */
   void requeue(PendingRecord record) {
-    if (record.offset() < logStart) {
+    if (record.offset() < logStart || record.is(Flag.MISSING)) {
       completeAsDeleted(record);
-    } else if (record.is(Flag.MISSING)) {
-      complete(record);
     } else if (record.is(Flag.OVERTAKEN)) {
       record.setState(RecordState.BLOCKED);
       restartScan();
@@ -454,6 +480,12 @@ public final class Window {
     } else {
       record.setState(RecordState.AVAILABLE);
     }
+  }
+
+  void completeAsDead(PendingRecord record) {
+    complete(record);
+    record.setState(RecordState.DEAD);
+    deletedDead += record.offset() < logStart ? 1 : 0;
   }
 
   void completeAsDeleted(PendingRecord record) {

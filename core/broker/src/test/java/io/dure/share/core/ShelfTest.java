@@ -236,6 +236,53 @@ class ShelfTest {
     assertThat(queue.core.summary().dead()).isEqualTo(1);
   }
 
+  /** Returns a queue whose three records have failed, and whose first one is being redriven. */
+  private static QueueFixture redriving() {
+    var queue = new QueueFixture(settings(5, 500, 0, false, false));
+    queue.produce("---");
+    queue.acknowledge("a", REJECT, queue.acquire("a", 9));
+    queue.core.redrive(List.of(0L));
+    return queue;
+  }
+
+  @Test
+  void redrivenRecordRemainsCompletedAfterItsDeletion() {
+    QueueFixture queue = redriving();
+    queue.acknowledge("a", ACCEPT, queue.acquire("a", 9));
+
+    for (int leader = 0; leader < 2; leader++) {
+      queue.core.window().onLogStart(2);
+      assertThat(standings(queue.core))
+          .containsExactly(Standing.COMPLETED, Standing.DELETED, Standing.DEAD);
+      assertThat(queue.core.summary().dead()).isOne();
+      assertThat(queue.core.remedies().dead(0, 9)).hasSize(1);
+      queue.failOver();
+    }
+  }
+
+  @Test
+  void redrivenRecordThatIsDeletedBeforeItsDeliveryIsNotCompleted() {
+    QueueFixture queue = redriving();
+
+    queue.core.window().onLogStart(2);
+
+    assertThat(standings(queue.core))
+        .containsExactly(Standing.DELETED, Standing.DELETED, Standing.DEAD);
+  }
+
+  @Test
+  void deadRecordsThatAnEarlierReleaseHasDroppedAreNotCompleted() {
+    var queue = new QueueFixture(settings(5, 500, 0, false, false));
+    queue.produce("---");
+    queue.summary = ShareSummary.at(3).withDead(0, 2, 0);
+
+    SharePartition core = queue.load();
+    core.window().onLogStart(3);
+
+    assertThat(standings(core))
+        .containsExactly(Standing.DELETED, Standing.DELETED, Standing.COMPLETED);
+  }
+
   @Test
   void recordsThatFailedBeforeTheUpgradeAreUnknown() {
     var queue = new QueueFixture(settings(5, 500, 0, false, false));

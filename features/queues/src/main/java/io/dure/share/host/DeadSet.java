@@ -45,7 +45,7 @@ record DeadSet(SharePartition core, Set<Long> removed) {
         WireError.NONE.code(), Optional.empty(), core.redrive(dead), states);
   }
 
-  /** Completes the dead records that are gone, which would otherwise count as dead permanently. */
+  /** Drops the dead records that are gone, which would otherwise count as dead permanently. */
   private void forgetRemoved() {
     List<Long> gone =
         core.remedies().describe(List.copyOf(removed)).stream()
@@ -53,13 +53,11 @@ record DeadSet(SharePartition core, Set<Long> removed) {
             .map(Entry::offset)
             .toList();
     core.redrive(gone);
-    gone.forEach(core.remedies()::skip);
+    gone.forEach(core.remedies()::dropDeleted);
   }
 
   private List<State> states(List<Long> offsets) {
-    return core.remedies().describe(offsets).stream()
-        .map(it -> removed.contains(it.offset()) ? State.DELETED : state(it))
-        .toList();
+    return core.remedies().describe(offsets, removed).stream().map(DeadSet::state).toList();
   }
 
   private static State state(Entry record) {

@@ -166,6 +166,23 @@ class RecordRequestsTest {
   }
 
   @Test
+  void redrivenRecordRemainsCompletedAfterItsCompaction() {
+    node.append(queue, 2, i -> "a" + i, 0);
+    LeaderFixture.Member member = node.start(queue, 10, DAY_MS, 100);
+    node.loop.advance(100);
+    var reject = new Acknowledgement(0, 1, List.of(Acknowledgement.Type.REJECT));
+    node.leader.acknowledge(queue, member.id, List.of(reject), node.loop, _ -> {});
+    node.loop.advance(100);
+    assertThat(node.call(new Redrive(queue, List.of(0L))).redriven()).isOne();
+    assertThat(work()).containsExactly(0L);
+
+    node.log(queue).compact(0, 0);
+
+    assertThat(node.call(new FindDead(queue, List.of(0L, 1L), Optional.empty())).records().states())
+        .containsExactly(State.COMPLETED, State.DELETED);
+  }
+
+  @Test
   void deadRecordsThatCompactionHasRemovedAreReportedAsDeleted() {
     node.append(queue, 2, i -> "a" + i, 0);
     append("b", 0);

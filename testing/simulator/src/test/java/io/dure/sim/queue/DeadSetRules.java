@@ -49,6 +49,22 @@ record DeadSetRules(QueueProfile profile, History history, FaultyCluster cluster
     }
   }
 
+  /** Checks that no deleted record with a dead letter counts as completed unless it is. */
+  void checkDeleted(PartitionId partition, List<RecordId> records) {
+    List<RecordId> failed =
+        records.stream()
+            .filter(
+                it -> it.partition().equals(partition) && history.deletedNs(it) != History.NEVER)
+            .filter(it -> failuresNs(history.of(it)).findAny().isPresent())
+            .toList();
+    if (!failed.isEmpty()) {
+      DeadRecords found = find(partition, failed.stream().map(RecordId::offset).toList());
+      for (int i = 0; i < failed.size(); i++) {
+        checkState(failed.get(i), found.states().get(i));
+      }
+    }
+  }
+
   private void checkRedrives(RecordId id) {
     Events events = history.of(id);
     for (Call redrive : events.redrives()) {

@@ -188,7 +188,10 @@ final class QueueWorld {
     List<LogRecord> visible = logs.visible(partition, profile.readCommitted());
     new DeliveryRules(profile, history, completion).check(partition, visible);
     completion.checkNoneForgotten(partition, visible, summary.deleted());
-    new DeadSetRules(profile, history, cluster, brokers).check(partition, visible, summary);
+    var deadSet = new DeadSetRules(profile, history, cluster, brokers);
+    deadSet.check(partition, visible, summary);
+    deadSet.checkDeleted(
+        partition, history.records().stream().filter(it -> !isMarker(it)).toList());
     if (profile.keyOrder()) {
       completion.checkKeyOrder(partition, visible);
     }
