@@ -19,7 +19,8 @@ enum Release {
       "a record of whether a user's two SCRAM credentials are one password",
       "restore points that omit unreadable group offsets or schemas",
       "a record of the schema registry whose IDs a mirrored or restored topic has",
-      "the settings for the validation of records");
+      "the settings for the validation of records",
+      "the roles analyst and creator, restores by a team's owner, and a record of deleted teams");
 
   private static final Pattern VERSION = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})\\.");
 
