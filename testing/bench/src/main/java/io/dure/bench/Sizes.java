@@ -31,6 +31,16 @@ import picocli.CommandLine.Option;
     showDefaultValues = true,
     description = "Measures commands and console pages with few and many topics and records.")
 final class Sizes implements Callable<Integer> {
+  private static final String ORDER_SCHEMA =
+      """
+      {"type": "record", "name": "Order", "fields": [
+        {"name": "id", "type": "long"},
+        {"name": "customer", "type":
+          {"type": "record", "name": "Customer", "fields": [{"name": "id", "type": "long"}]}},
+        {"name": "status", "type": "string"},
+        {"name": "note", "type": "string"}]}
+      """;
+
   enum Size {
     LARGE(2_000, 2_000_000),
     SMALL(20, 1_000);
@@ -109,7 +119,12 @@ final class Sizes implements Callable<Integer> {
       run.measure(costs, step);
     }
     run.selected(costs, ReadOnlyViews.PAGES.strip().replaceAll("\\s+", "\n"), SizesSteps.PAGES);
-    run.selected(costs, ReadOnlyViews.COMMANDS, SizesSteps.RECORDS, SizesSteps.ADMINISTRATION);
+    run.selected(
+        costs,
+        ReadOnlyViews.COMMANDS,
+        SizesSteps.RECORDS,
+        SizesSteps.TYPED,
+        SizesSteps.ADMINISTRATION);
     run.selected(costs, SizesSteps.SECURITY, SizesSteps.BACKUP);
     if (isSelected(SizesSteps.RESTORE)) {
       try (Cluster empty = newCluster(1)) {
@@ -121,7 +136,7 @@ final class Sizes implements Callable<Integer> {
         measureOnThreeBrokers(target, run);
       }
     }
-    run.selected(costs, SizesSteps.DELETIONS);
+    run.selected(costs, SizesSteps.DELETIONS, SizesSteps.OFFBOARDING);
   }
 
   private void measureOnThreeBrokers(Cluster cluster, Run run) throws Exception {
@@ -171,14 +186,19 @@ final class Sizes implements Callable<Integer> {
     }
   }
 
-  /** Writes the names of the topics, their resource file, a schema, and records of 150 bytes. */
+  private static void writeTopics(Path file, String prefix, Size size) throws IOException {
+    Stream<String> entries =
+        IntStream.range(0, size.topics).mapToObj(it -> "  " + prefix + it + ": {partitions: 1}");
+    Files.write(file, Stream.concat(Stream.of("topics:"), entries).toList());
+  }
+
+  /** Writes the names of the topics, their resource files, schemas, and records of 150 bytes. */
   private static void writeInput(Path directory, Size size) throws IOException {
     List<String> names = IntStream.range(0, size.topics).mapToObj(it -> "tmp-" + it).toList();
     Files.write(directory.resolve("names"), names);
-    Files.write(
-        directory.resolve("topics.yaml"),
-        Stream.concat(Stream.of("topics:"), names.stream().map("  %s: {partitions: 1}"::formatted))
-            .toList());
+    writeTopics(directory.resolve("topics.yaml"), "tmp-", size);
+    writeTopics(directory.resolve("crew.yaml"), "crew-", size);
+    Files.writeString(directory.resolve("typed.avsc"), ORDER_SCHEMA);
     Files.writeString(directory.resolve("order.avsc"), "\"string\"");
     String note = "leave it at the door ".repeat(4);
     try (BufferedWriter out = Files.newBufferedWriter(directory.resolve("records"))) {

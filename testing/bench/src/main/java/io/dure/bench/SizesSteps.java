@@ -60,6 +60,24 @@ queue redrive jobs --all --yes
 perf --duration 1s --rate 1000
 """;
 
+  /** {@code --only typed} selects these steps. */
+  static final String TYPED =
+"""
+topic create typed -p 6 -c schema.validation=reject
+schema register typed-value typed.avsc
+produce typed --key-separator ' ' < records
+consume typed -e > /dev/null
+consume typed -e -o csv --columns _key,id,customer.id,status,note > typed.csv
+consume typed --merge > /dev/null
+consume --regex 'typed|tmp-.*' -e > /dev/null
+schema scan typed
+schema scan typed --rule 'value.id >= 0'
+api/preview?action=topic/delete&topic=typed
+api/topic/consumers?topic=typed
+api/topic/schemas?topic=typed
+produce typed --input csv --file typed.csv
+""";
+
   static final String ADMINISTRATION =
 """
 topic list
@@ -178,6 +196,23 @@ topic delete --regex 'tmp-.*' --yes
 topic deleted
 api/deleted
 topic delete --regex 'tmp-.*' --purge --yes
+""";
+
+  /**
+   * A team receives all topics, and is erased with them. {@code --only 'crew|create --timeout'}
+   * selects these steps.
+   */
+  static final String OFFBOARDING =
+"""
+apply crew.yaml
+team create crew --prefix crew- --adopt
+api/team?name=crew
+topic delete --regex 'crew-.*' --dry-run
+backup create --timeout 5m
+topic delete --regex 'crew-1.*' --yes
+backup restore --team crew --yes
+team delete crew --purge --dry-run
+team delete crew --purge --yes
 """;
 
   private SizesSteps() {}
