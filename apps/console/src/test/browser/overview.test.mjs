@@ -60,6 +60,8 @@ const ARRIVALS = [
   ['0', [30, 'MOVE_BEGUN', {from: '2, 1', to: '2'}], [31, 'MOVE_DONE', {to: '2'}]],
   ['1,0', [40, 'LEADER_MOVED', {from: '3', to: '2'}], [43, 'BROKER_AWAY', {broker: '3'}]],
   ['0,0', [10, 'BROKER_AWAY', {broker: '3'}], [50, 'LEADER_HOME', {from: '1', to: '2'}]],
+  ['2,0', [5, 'BROKER_DRAINED', {broker: '3'}], [6, 'LEADER_HOME', {from: '3', to: '2'}], [40, 'LEADER_MOVED', {from: '3', to: '1'}]],
+  ['2,0', [5, 'BROKER_DECOMMISSIONED', {broker: '3'}], [6, 'MOVE_BEGUN', {from: '3', to: '1'}], [30, 'MOVE_DONE', {to: '1'}]],
   ['0,1', [1, 'BROKER_JOINED', {broker: '3'}], [5, 'MOVE_BEGUN', {from: '1', to: '2'}]],
 ];
 

@@ -1,23 +1,9 @@
 // The page of a team, and the previews of an owner's actions, on a broker with logins and ACLs.
 
-import fs from 'node:fs';
-
-const USERS = ['admin', 'web-ops', 'etl'].map((user) => `user_${user}="secret"`).join(' ');
-const SETTINGS = {
-  'sasl.enabled.mechanisms': 'PLAIN',
-  'listener.name.sasl_plaintext.plain.sasl.jaas.config': `org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="secret" ${USERS};`,
-  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-  'super.users': 'User:admin',
-};
+import {logIn, secureBroker} from './logins.mjs';
 
 export default async function ({page, startBroker, until, capture}) {
-  const broker = await startBroker('team', ['--listen', 'SASL_PLAINTEXT://127.0.0.1:0', ...Object.entries(SETTINGS).flatMap(([key, value]) => ['-c', `${key}=${value}`])]);
-  const as = (user, line) => {
-    const file = `${broker.directory}-${user}.properties`;
-    fs.writeFileSync(file, 'security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\n'
-      + `sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="${user}" password="secret";\n`);
-    return broker.dure([...line.split(' '), '--command-config', file]);
-  };
+  const {broker, as} = await secureBroker(startBroker, 'team', ['web-ops', 'etl']);
   const shows = (what, text, within = page) => until(what, () => within.getByText(text).first().isVisible());
   const dialog = page.locator('dialog');
 
@@ -27,10 +13,7 @@ export default async function ({page, startBroker, until, capture}) {
   await as('web-ops', 'team share web etl --write web.clicks');
   await as('etl', 'produce web.clicks -m a');
 
-  await page.goto(broker.url + '/#/topics');
-  await page.locator('.login [name=user]').fill('web-ops');
-  await page.locator('.login [name=password]').fill('secret');
-  await page.keyboard.press('Enter');
+  await logIn(page, broker.url + '/#/topics', 'web-ops');
   await shows('the topic list says that groups are hidden', 'Groups that you may not describe are hidden');
   await page.locator('#to-team').click();
   await shows('the page has the limits', /of 1\.0 GB/);

@@ -145,20 +145,6 @@ export function hueOf(name) {
   return Math.round((hash * 137.508) % 360);
 }
 
-export function count(n) {
-  return n < 0 ? '–' : Math.round(n).toLocaleString();
-}
-
-export function bytes(n) {
-  const units = ['B', 'KB', 'MB', 'GB', 'TB'];
-  let unit = 0;
-  while (n >= 1000 && unit < units.length - 1) {
-    n /= 1024;
-    unit++;
-  }
-  return (unit === 0 ? Math.round(n) : n.toFixed(n < 10 ? 1 : 0)) + ' ' + units[unit];
-}
-
 export function clock(ms) {
   return new Date(ms).toLocaleTimeString([], {hour: '2-digit', minute: '2-digit', second: '2-digit', hour12: false});
 }

@@ -1,21 +1,64 @@
-// The rule for figures with unknown parts, which io.dure.admin.Total applies on the command line. A part is unknown if it
-// is missing or negative. A total that omits such a part is shown as "at least N", or as "unknown" if the other parts add
-// up to nothing. It is never shown as exact or as zero, and nothing is called healthy or empty because of it.
+// Prints every count. A response names the counts that omit something in the member `partial` of their object, and `parse`
+// marks these numbers. However a view prints one, it reads "at least N", or "unknown" if the known parts add up to nothing.
+// io.dure.admin.Total applies the same rule on the command line.
 
-import {count} from './dom.js';
+import {h} from './dom.js';
 import {t} from './words.js';
 
-const isKnown = n => typeof n === 'number' && n >= 0;
+/** Arithmetic and comparisons see the known part. It never equals zero, so nothing is called empty because of it. */
+class LowerBound extends Number {
+  constructor(known, reason) {
+    super(known);
+    this.reason = reason;
+  }
 
-/** Formats a total, which omits `unknownParts` parts (a number or a boolean). */
-export function figure(n, unknownParts = 0, format = count) {
-  if (!isKnown(n) || (unknownParts && n === 0)) return t('unknown');
-  return unknownParts ? t('atleast', {n: format(n)}) : format(n);
+  toString() {
+    return count(this);
+  }
+
+  toLocaleString() {
+    return count(this);
+  }
 }
 
-/** Adds up parts, of which some may be unknown, and formats the total. */
-export function sumOf(parts, format = count) {
-  const known = parts.filter(isKnown);
-  const sum = known.reduce((a, b) => a + b, 0);
-  return figure(sum, parts.length - known.length, format);
+export const isPartial = n => n instanceof LowerBound;
+
+/** Parses a response, or JSON that contains one. */
+export const parse = text =>
+  JSON.parse(text, (_, value) => {
+    for (const [name, reason] of Object.entries(value?.partial ?? {}))
+      if (typeof value[name] === 'number') value[name] = new LowerBound(value[name], reason);
+    return value;
+  });
+
+/** Returns `n`, which covers the same things as the count `source`, and therefore has its omissions. */
+export const derived = (source, n) => (isPartial(source) ? new LowerBound(n, source.reason) : n);
+
+/** Formats a number with `format`. It is unknown if it is missing or negative. */
+export function figure(n, format = whole) {
+  if (!(n >= 0) || n === null || (isPartial(n) && Number(n) === 0)) return t('unknown');
+  return isPartial(n) ? t('atleast', {n: format(Number(n))}) : format(n);
+}
+
+/** Formats a count or an offset. It does not apply if it is negative. */
+export const count = n => (n < 0 ? '–' : figure(n));
+
+export const bytes = n => figure(n, size);
+
+/** Returns a note for each reason why the counts of a list are partial. */
+export const omissions = (...counts) =>
+  [...new Set(counts.filter(isPartial).map(n => n.reason))].map(reason =>
+    h('p', {class: 'soft omission'}, t('omits_' + reason)),
+  );
+
+const whole = n => Math.round(n).toLocaleString();
+
+function size(n) {
+  const units = ['B', 'KB', 'MB', 'GB', 'TB'];
+  let unit = 0;
+  while (n >= 1000 && unit < units.length - 1) {
+    n /= 1024;
+    unit++;
+  }
+  return (unit === 0 ? Math.round(n) : n.toFixed(n < 10 ? 1 : 0)) + ' ' + units[unit];
 }

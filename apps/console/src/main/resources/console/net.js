@@ -2,6 +2,7 @@
 // URLs are relative, because a proxy may serve the console below a path prefix.
 
 import {explain, UNCERTAIN_CODES} from './errors.js';
+import {parse} from './figures.js';
 import {once} from './once.js';
 import {t} from './words.js';
 
@@ -108,7 +109,7 @@ async function answer(request, isChange = false) {
   let body;
   try {
     response = await request;
-    body = await response.json();
+    body = parse(await response.text());
   } catch (cause) {
     if (response?.status >= 400 && response.status < 500)
       throw new Error(t('proxyrejected', {status: response.status}), {cause});

@@ -70,7 +70,9 @@ export const EN = {
   unsteady:
     'The requests of this page reach different brokers. Enable session affinity in the load balancer, or give each broker its own URL in console.public.urls.',
   notopicmatch: 'No matching topics.',
-  groupsincomplete: 'Some groups may be missing, because their coordinator is unavailable.',
+  omits_hidden_topics: 'Topics that you may not describe are hidden, and are not counted.',
+  omits_hidden_groups: 'Groups that you may not describe are hidden, and are not counted.',
+  omits_missing_coordinator: 'Some groups may be missing, because their coordinator is unavailable.',
   nogroupmatch: 'No matching groups.',
   noclientmatch: 'No matching clients.',
   nocommits: 'no commits',
@@ -264,6 +266,7 @@ export const EN = {
   p50: 'p50',
   p99: 'p99',
   nonumbers: 'Metrics will appear in a few seconds.',
+  novisiblemoves: 'No reassignments of your topics are in progress.',
   nomoves: 'No reassignments in progress.',
   move: '{topic}-{partition}',
   movewhat: 'from {from} to {to}',
@@ -298,6 +301,9 @@ export const EN = {
   e_BROKER_JOINED: 'Broker {broker} joined the cluster ({address}).',
   e_BROKER_AWAY: 'Broker {broker} went offline.',
   e_BROKER_BACK: 'Broker {broker} is back online.',
+  e_BROKER_DRAINED: 'Broker {broker} is being drained.',
+  e_BROKER_DECOMMISSIONED: 'Broker {broker} is being decommissioned.',
+  e_BROKER_IN_SERVICE: 'Broker {broker} was returned to service.',
   e_BROKER_REMOVED: 'Broker {broker} was removed from the cluster.',
   e_CONTROLLER_MOVED: 'The controller moved from broker {from} to broker {to}.',
   e_LEADER_DIED_1:

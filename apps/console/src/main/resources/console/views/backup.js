@@ -1,6 +1,7 @@
 // The state of the backup, below the findings of the health view.
 
-import {h, bytes, count, table} from '../dom.js';
+import {h, table} from '../dom.js';
+import {bytes, count} from '../figures.js';
 import {t, addWords} from '../words.js';
 import {age} from './lag.js';
 

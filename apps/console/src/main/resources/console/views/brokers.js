@@ -1,6 +1,7 @@
 // The brokers view: the broker list, and a single broker with its charts, settings and maintenance actions.
 
-import {h, fill, count, bytes} from '../dom.js';
+import {h, fill} from '../dom.js';
+import {bytes, count} from '../figures.js';
 import {actionDialog, confirmationField} from '../dialog.js';
 import {get, post} from '../net.js';
 import {t, tn, addWords} from '../words.js';
@@ -82,14 +83,18 @@ export async function loadBrokers(state) {
   return {...may, brokers: state.pulse.brokers.map(b => ({...b, ...brokers.find(({id}) => id === b.id)}))};
 }
 
+/** Marks a broker that is out of service. A drain is not finished while the broker leads partitions. */
+export const modeOf = ({mode}, leads) =>
+  mode !== 'open' &&
+  h('span', {class: 'tag warn'}, t('br_' + (mode === 'drained' && leads > 0 ? 'draining' : mode), {n: count(leads)}));
+
 function stateOf(b, {quorum}) {
-  const tag = (key, kind = '', facts = {}) => h('span', {class: 'tag ' + kind}, t(key, facts));
-  const mode = b.mode === 'drained' && b.drain.leads > 0 ? 'draining' : b.mode;
+  const tag = (key, kind = '') => h('span', {class: 'tag ' + kind}, t(key));
   return h(
     'span',
     {class: 'tags'},
     !b.live ? tag('gone', 'bad') : b.disk ? tag('br_online') : tag('unreachable', 'warn'),
-    mode && mode !== 'open' && tag('br_' + mode, 'warn', {n: count(b.drain.leads)}),
+    modeOf(b, b.drain?.leads ?? b.leads),
     b.live && quorum?.leader === b.id && tag('controller', 'quiet'),
   );
 }

@@ -1,6 +1,7 @@
 // Throughput, disk usage and latency over a selectable range. Throughput is summed over the brokers; latency is that of the slowest broker.
 
-import {h, arrange, count, bytes} from '../dom.js';
+import {h, arrange} from '../dom.js';
+import {bytes, count} from '../figures.js';
 import {get} from '../net.js';
 import {t, tn, addWords} from '../words.js';
 import {plot} from './plot.js';

@@ -1,6 +1,7 @@
 // The clients view: the rows of the brokers' tables of clients, and the page of one client. Clients choose their names.
 
-import {h, count, bytes, moment} from '../dom.js';
+import {h, moment} from '../dom.js';
+import {bytes, count} from '../figures.js';
 import {commandLine, option} from '../dialog.js';
 import {get} from '../net.js';
 import {t} from '../words.js';

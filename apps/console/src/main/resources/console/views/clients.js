@@ -1,6 +1,7 @@
 // A tab of the clients view: the metrics that clients push (KIP-714) if a subscription requests them.
 
-import {h, renew, count} from '../dom.js';
+import {h, renew} from '../dom.js';
+import {count} from '../figures.js';
 import {actionDialog, commandLine} from '../dialog.js';
 import {get, post, inTurn} from '../net.js';
 import {t} from '../words.js';

@@ -1,6 +1,7 @@
 // The dead letters of a share group, as `queue dead` lists them, and their redrive.
 
-import {h, fill, renew, count, moment} from '../dom.js';
+import {h, fill, renew, moment} from '../dom.js';
+import {count} from '../figures.js';
 import {commandLine, option, withName} from '../dialog.js';
 import {get, inTurn, post} from '../net.js';
 import {t, tn, addWords} from '../words.js';

@@ -1,7 +1,8 @@
 // The deleted topics that can still be restored.
 
 import {actionDialog} from '../dialog.js';
-import {h, fill, renew, count, moment} from '../dom.js';
+import {h, fill, renew, moment} from '../dom.js';
+import {count} from '../figures.js';
 import {get, inTurn, post} from '../net.js';
 import {t, addWords} from '../words.js';
 import {age} from './lag.js';

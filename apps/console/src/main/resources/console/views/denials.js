@@ -1,6 +1,7 @@
 // The denials view: recently denied operations and the commands that would allow them. All names are supplied by clients.
 
-import {h, renew, count, moment} from '../dom.js';
+import {h, renew, moment} from '../dom.js';
+import {count} from '../figures.js';
 import {get, inTurn} from '../net.js';
 import {t, tn, addWords} from '../words.js';
 import {blockTable} from './blocks.js';

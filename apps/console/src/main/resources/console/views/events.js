@@ -1,6 +1,7 @@
 // The events view: one entry for each incident, with its consequences folded.
 
 import {h, renew, clock} from '../dom.js';
+import {isPartial, omissions} from '../figures.js';
 import {t, tn, sentence, addWords} from '../words.js';
 import {incidents} from './incidents.js';
 
@@ -56,7 +57,7 @@ function totals(details, broker) {
 }
 
 /** Renders the latest `most` entries into `box`. Entries that the user has unfolded stay open. */
-function showEvents(box, events, most = Infinity) {
+function showEvents(box, events, visibleTopics, most = Infinity) {
   const unfolded = [...box.querySelectorAll('details[open]')].map(({id}) => id);
   const item = (event, summary, details = []) => {
     const id = 'event-' + (details[0] ?? event).id;
@@ -79,7 +80,13 @@ function showEvents(box, events, most = Infinity) {
     if (details.length < FOLDED_BURST) return details.toReversed().map(event => item(event));
     return item(details.at(-1), tn('ev_similar', details.length - 1), details.slice(0, -1));
   });
-  renew(box, items.length ? h('ol', {class: 'events'}, items.slice(0, most)) : h('p', {class: 'soft'}, t('noevents')));
+  renew(
+    box,
+    items.length
+      ? h('ol', {class: 'events'}, items.slice(0, most))
+      : !isPartial(visibleTopics) && h('p', {class: 'soft'}, t('noevents')),
+    omissions(visibleTopics),
+  );
 }
 
 /** Returns a card with the latest entries, and a function that updates it. */
@@ -94,7 +101,7 @@ function live(box, most) {
   return {
     async beat({events, pulse}) {
       if (pulse?.may.cluster === false) renew(box, h('p', {class: 'soft'}, t('hiddenevents')));
-      else if (events !== drawn) showEvents(box, events, most);
+      else if (events !== drawn) showEvents(box, events, pulse.visibleTopics, most);
       drawn = events;
     },
   };

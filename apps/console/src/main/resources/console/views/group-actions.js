@@ -1,8 +1,8 @@
 // The dialogs that reset the offsets of a group, revert a reset, and delete a group.
 
-import {h, table, count, clock} from '../dom.js';
+import {h, table, clock} from '../dom.js';
+import {count, figure, parse} from '../figures.js';
 import {actionDialog, confirmationField, option, withName} from '../dialog.js';
-import {figure} from '../figures.js';
 import {get, post} from '../net.js';
 import {t, addWords} from '../words.js';
 import {previewOf} from './consequences.js';
@@ -66,7 +66,7 @@ addWords({
 
 const RESETS_KEPT = 5;
 /** The last reset of each group as {user, at, result}, oldest first. It lasts as long as the browser's tab and the login, so that Undo does. */
-const resets = () => new Map(JSON.parse(sessionStorage.getItem('dure.resets')));
+const resets = () => new Map(parse(sessionStorage.getItem('dure.resets')));
 
 function setReset(group, reset) {
   const others = [...resets()].filter(([name]) => name !== group).slice(-RESETS_KEPT);
@@ -74,7 +74,7 @@ function setReset(group, reset) {
 }
 
 const totals = ({skipped, repeated, uncounted}) =>
-  t('ga_totals', {skipped: figure(skipped, uncounted), repeated: count(repeated)}) +
+  t('ga_totals', {skipped: count(skipped), repeated: count(repeated)}) +
   (uncounted ? ' ' + t('ga_uncounted', {n: count(uncounted)}) : '');
 const members = n => n > 0 && h('p', {class: 'badtext'}, t('ga_members'));
 const partial = (shown, total) =>

@@ -1,7 +1,7 @@
 // The groups view: the group list, and a single group with its lag and members.
 
-import {h, fill, count} from '../dom.js';
-import {figure} from '../figures.js';
+import {h, fill} from '../dom.js';
+import {count, figure, isPartial, omissions} from '../figures.js';
 import {get} from '../net.js';
 import {t} from '../words.js';
 import {deleteGroup, lastOutcome, resetOffsets} from './group-actions.js';
@@ -17,24 +17,20 @@ const EVERY_MS = 3000;
 export function open(main, {argument, values, state}) {
   if (argument) return one(main, argument, state);
   const body = h('div', {class: 'card'}, t('loading'));
-  const {listing, beat} = list(body, 'groups', values, state);
+  const {listing, beat} = list(body, 'groups', values);
   main.append(h('div', {class: 'head'}, h('h1', {}, t('groups')), h('span', {class: 'grow'}), listing.filter), body);
   return {beat, turn: listing.turn};
 }
 
 /** The Groups tab of a topic. Lag and diagnosis cover only that topic. */
-export function groupsOf(body, topic, values, {state}) {
+export function groupsOf(body, topic, values) {
   const section = h('section', {class: 'card'}, t('loading'));
   body.append(section);
-  const {listing, beat} = list(section, `topics/${encodeURIComponent(topic)}/groups`, values, state, topic);
+  const {listing, beat} = list(section, `topics/${encodeURIComponent(topic)}/groups`, values, topic);
   return {beat, turn: listing.show};
 }
 
-/** Says that groups may be missing, unless the user may list them all. */
-export const hiddenGroupsNote = state =>
-  state.pulse?.may.cluster === false && h('p', {class: 'soft'}, t('lag_hiddengroups'));
-
-function list(body, path, values, state, topic) {
+function list(body, path, values, topic) {
   const listing = listState(path, values, () => load());
   const row = g => [
     [g.described ? h('a', {href: '#/groups/' + encodeURIComponent(g.id)}, g.id) : g.id, badgeOf(g)],
@@ -43,7 +39,7 @@ function list(body, path, values, state, topic) {
     trendOf(g),
     diagnosisOf(g),
     g.state ? stateOf(g) : '–',
-    g.unmeasured === undefined ? '–' : count(g.topics),
+    g.described ? count(g.topics) : '–',
     g.type,
     String(g.coordinator),
   ];
@@ -52,7 +48,6 @@ function list(body, path, values, state, topic) {
     EVERY_MS,
     () => get('groups', {...listing.values(), topic}),
     page => [
-      !page.complete && h('p', {role: 'status', class: 'note'}, t('groupsincomplete')),
       page.groups.length
         ? listTable(
             [
@@ -69,14 +64,14 @@ function list(body, path, values, state, topic) {
             page.groups.map(row),
             listing,
           )
-        : page.complete &&
+        : !isPartial(page.total) &&
           h(
             'p',
             {class: 'empty'},
             t(topic ? 'notopicgroups' : listing.values().filter || page.total ? 'nogroupmatch' : 'nogroups'),
           ),
       pager(page, from => listing.set({from})),
-      hiddenGroupsNote(state),
+      omissions(page.total),
     ],
   );
   return {listing, beat};

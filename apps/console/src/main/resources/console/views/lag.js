@@ -1,7 +1,7 @@
 // The presentation of a group's lag: its amount, trend and diagnosis.
 
-import {h, svg, count, clock} from '../dom.js';
-import {figure} from '../figures.js';
+import {h, svg, clock} from '../dom.js';
+import {count, derived, figure} from '../figures.js';
 import {t, tn, addWords} from '../words.js';
 
 addWords({
@@ -29,7 +29,6 @@ addWords({
     lag_THROTTLED: 'slowed by a quota',
     laghint_THROTTLED: 'Read less, or ask an administrator to raise the quota.',
     lag_hidden: 'hidden',
-    lag_hiddengroups: 'Groups that you may not describe are hidden, and are not counted.',
     lag_omits: 'The lag omits topics that you may not describe. Their partitions: {n}.',
     lag_UP_TO_DATE: 'up to date',
     lag_STUCK_1: 'stuck on partition {list}',
@@ -81,7 +80,6 @@ addWords({
     lag_THROTTLED: '할당량으로 느려짐',
     laghint_THROTTLED: '읽는 양을 줄이거나 관리자에게 할당량을 늘려 달라고 요청하세요.',
     lag_hidden: '숨겨짐',
-    lag_hiddengroups: '볼 권한이 없는 그룹은 표시되지 않으며 개수에도 포함되지 않습니다.',
     lag_omits: '볼 권한이 없는 토픽의 파티션 {n}개는 지연에 포함되지 않습니다.',
     lag_UP_TO_DATE: '지연 없음',
     lag_STUCK_1: '파티션 {list}에서 멈춤',
@@ -134,14 +132,13 @@ export function age(seconds) {
 
 /** Formats a group's lag. It is never "up to date" while the lag of a partition is unknown. */
 export function lagOf(g) {
-  if (g.unmeasured === undefined) return t('unknown');
   if (g.commits === 0 && !g.hidden) return t('nocommits');
-  if (g.hidden && !g.lag) return t('lag_hidden');
-  return figure(g.lag, g.unmeasured);
+  if (g.hidden && Number(g.lag) === 0) return t('lag_hidden');
+  return count(g.lag);
 }
 
 /** Formats the age of a group's oldest unconsumed record. */
-export const timeLagOf = g => figure(g.seconds, g.untimed ?? true, age);
+export const timeLagOf = g => figure(g.seconds, age);
 
 /** Marks the lag of a consumer group, or of one of its partitions, if records were deleted before it read them. */
 export const deletedOf = ({type, deleted}) =>
@@ -183,12 +180,13 @@ export function diagnosisOf(g) {
 }
 
 /** Describes the trend of a group, which is a list of [time, lag], in words. */
-export function trendText({trend, unmeasured}) {
+export function trendText({trend, lag: now}) {
+  const text = lag => count(derived(now, lag));
   return t('lag_change', {
-    first: figure(trend[0][1], unmeasured),
+    first: text(trend[0][1]),
     since: clock(trend[0][0]),
-    last: figure(trend.at(-1)[1], unmeasured),
-    most: figure(Math.max(...trend.map(([, lag]) => lag)), unmeasured),
+    last: text(trend.at(-1)[1]),
+    most: text(Math.max(...trend.map(([, lag]) => lag))),
   });
 }
 

@@ -1,6 +1,7 @@
 // The parts that lists share: state in the URL, sortable tables that become cards on a phone, and periodic reloading.
 
 import {h, renew} from '../dom.js';
+import {isPartial} from '../figures.js';
 import {inTurn} from '../net.js';
 import {t} from '../words.js';
 
@@ -92,6 +93,10 @@ export function listTable(heads, rows, state) {
     ),
   );
 }
+
+/** Says why a page of topics is empty. */
+export const noTopics = ({total}, listing) =>
+  t(listing.values().filter || total > 0 ? 'notopicmatch' : isPartial(total) ? 'nonevisible' : 'mapempty');
 
 /** Returns `load`, and a `beat` that calls it at the interval, whenever the cluster changes, and after a failure. */
 export function reloading(element, everyMs, ask, draw) {

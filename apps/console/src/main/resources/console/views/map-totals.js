@@ -1,6 +1,7 @@
 // The parts of a topic's row on the map of a large cluster.
 
-import {h, hueOf, count} from '../dom.js';
+import {h, hueOf} from '../dom.js';
+import {count} from '../figures.js';
 import {t, tn} from '../words.js';
 
 /** Returns a tag for the worst problem of a topic, if it has one and is listed with its totals. */

@@ -1,11 +1,13 @@
 // The live map: one box per broker and one tile per replica, at the same position in every box. A filled tile is a leader,
 // and an outlined tile is a follower. A leader change is animated by moving the filled tile.
 
-import {h, fill, hueOf, count, shortName} from '../dom.js';
+import {h, fill, hueOf, shortName} from '../dom.js';
+import {count, derived, isPartial, omissions} from '../figures.js';
 import {get, inTurn} from '../net.js';
 import {t} from '../words.js';
+import {modeOf} from './brokers.js';
 import {feed} from './events.js';
-import {listState} from './listing.js';
+import {listState, noTopics} from './listing.js';
 import {legend} from './map-legend.js';
 import {cell, trouble} from './map-totals.js';
 import {pager} from './pager.js';
@@ -25,7 +27,7 @@ export function open(main, {values, state}) {
   const listing = listState('map', values, () => load());
   const boxes = h('div', {class: 'brokers'});
   const cells = h('div', {class: 'card wide all'}); // shown below the boxes if there are too many partitions for tiles
-  const note = h('p', {class: 'soft note'});
+  const note = h('div', {class: 'soft note'});
   const told = h('p', {class: 'told', id: 'told', 'aria-live': 'off'}, t('maphint'));
   const tileLegend = legend();
   const pages = h('div', {});
@@ -47,14 +49,7 @@ export function open(main, {values, state}) {
   });
 
   function draw(map) {
-    fill(
-      note,
-      map.detail
-        ? map.topics.length
-          ? ''
-          : t(listing.values().filter ? 'notopicmatch' : state.pulse.may.cluster ? 'mapempty' : 'nonevisible')
-        : t('sums'),
-    );
+    fill(note, map.detail ? !map.topics.length && noTopics(map, listing) : t('sums'), omissions(map.total));
     turning(map);
     told.hidden = !map.detail;
     tileLegend.hidden = !map.detail && !chosen;
@@ -84,7 +79,10 @@ export function open(main, {values, state}) {
       before = null;
     }
     const sums = countShown(map);
-    brokers.forEach(broker => head({...broker, ...(sums.get(broker.id) ?? NOTHING)}));
+    for (const broker of brokers) {
+      const {leads, copies, behind} = sums.get(broker.id) ?? NOTHING;
+      head({...broker, leads: derived(map.total, leads), copies: derived(map.total, copies), behind});
+    }
     const travels = before ? moved(before, map) : [];
     const starts = travels.map(each => ({
       ...each,
@@ -178,10 +176,11 @@ export function open(main, {values, state}) {
     const role = quorum?.leader === broker.id ? 'controller' : quorum?.voters.includes(broker.id) ? 'voter' : '';
     // Without a controller, a failed broker cannot be declared offline.
     const isAway = !broker.live || (!(quorum?.leader >= 0) && !broker.heard && broker.id !== state.pulse.node);
-    const now = JSON.stringify([broker, role, isAway]);
+    const now = JSON.stringify([broker, role, isAway, isPartial(broker.copies), state.pulse.image]);
     if (box.dataset.now === now) return;
     box.dataset.now = now;
     box.classList.toggle('away', isAway);
+    const leads = isAway ? 0 : broker.leads;
     fill(
       box.querySelector('header'),
       h('h2', {}, t('broker', {id: broker.id})),
@@ -190,15 +189,15 @@ export function open(main, {values, state}) {
         : role
           ? h('span', {class: role === 'voter' ? 'tag quiet' : 'tag'}, t(role))
           : null,
+      modeOf(broker, state.pulse.brokers.find(({id}) => id === broker.id).leads),
     );
     fill(box.querySelector('.where'), broker.address + (broker.rack ? ' · ' + t('rack', {rack: broker.rack}) : ''));
-    const leads = isAway ? 0 : broker.leads;
-    const follows = broker.copies - leads;
+    const follows = derived(broker.copies, broker.copies - leads);
     fill(
       box.querySelector('.counts'),
       h('span', {}, h('b', {}, count(leads)), ' ' + t('leads')),
       h('span', {}, h('b', {}, count(follows)), ' ' + t('follows')),
-      broker.live && broker.behind
+      broker.live && broker.behind > 0
         ? h('span', {class: 'warntext'}, h('b', {class: 'warntext'}, count(broker.behind)), ' ' + t('late'))
         : null,
     );

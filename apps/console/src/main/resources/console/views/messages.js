@@ -1,7 +1,8 @@
 // The records view: the records of all partitions of a topic, from the end or a chosen position, with search and live tailing.
 // The view state is stored in the URL, so that a reload, the Back button and a shared link show the same records.
 
-import {h, fill, renew, isSelected, count} from '../dom.js';
+import {h, fill, renew, isSelected} from '../dom.js';
+import {count} from '../figures.js';
 import {expectTopic, getWithinQuota, pause} from '../net.js';
 import {t, tn} from '../words.js';
 import {deletedLink} from './deleted.js';

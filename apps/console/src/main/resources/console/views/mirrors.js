@@ -1,6 +1,7 @@
 // The mirrors view: the list, and a single mirror with its problems and partitions. It changes nothing.
 
-import {h, count, bytes} from '../dom.js';
+import {h} from '../dom.js';
+import {bytes, count} from '../figures.js';
 import {get} from '../net.js';
 import {t, addWords, currentLanguage} from '../words.js';
 import {age} from './lag.js';

@@ -1,6 +1,7 @@
 // The reassignments view: the partitions that are moving between brokers, and the reasons.
 
-import {h, renew, table, count, bytes} from '../dom.js';
+import {h, renew, table} from '../dom.js';
+import {bytes, count, isPartial, omissions} from '../figures.js';
 import {get} from '../net.js';
 import {t, tn, currentLanguage} from '../words.js';
 import {brokerLink, rateOf} from './brokers.js';
@@ -67,7 +68,8 @@ export function open(main) {
               ];
             }),
           )
-        : h('p', {class: 'empty'}, t('nomoves')),
+        : h('p', {class: 'empty'}, t(isPartial(all) ? 'novisiblemoves' : 'nomoves')),
+      omissions(all),
     );
   }
 

@@ -1,7 +1,7 @@
 // The first page: problems, then throughput, disk usage and lag, the brokers and the latest incidents.
 
-import {h, fill, renew, count, shortName} from '../dom.js';
-import {figure} from '../figures.js';
+import {h, fill, renew, shortName} from '../dom.js';
+import {count, omissions} from '../figures.js';
 import {get} from '../net.js';
 import {t, addWords} from '../words.js';
 import {brokerLink, brokerTable, diskOf, loadBrokers} from './brokers.js';
@@ -105,9 +105,9 @@ export function open(main, {state}) {
     }
   }
 
-  const drawLags = ({groups, total, complete}) => [
-    heading('ov_lag', total > 0 && '#/groups', t('ov_groups', {n: figure(total, !complete)})),
-    !complete && h('p', {class: 'soft'}, t('groupsincomplete')),
+  const drawLags = ({groups, total}) => [
+    heading('ov_lag', total > 0 && '#/groups', t('ov_groups', {n: count(total)})),
+    omissions(total),
     total > 0
       ? pairs(
           groups.map(g => [
@@ -119,7 +119,7 @@ export function open(main, {state}) {
             h('b', {}, lagOf(g)),
           ]),
         )
-      : complete && h('p', {class: 'soft'}, t('nogroups')),
+      : total === 0 && h('p', {class: 'soft'}, t('nogroups')),
   ];
 
   const parts = [

@@ -1,6 +1,7 @@
 // The Previous and Next buttons of a paginated list.
 
-import {h, count} from '../dom.js';
+import {h} from '../dom.js';
+import {count} from '../figures.js';
 import {t} from '../words.js';
 
 /** Renders nothing if there is only one page. `go` is called with the start index of the selected page. */

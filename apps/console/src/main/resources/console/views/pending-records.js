@@ -1,6 +1,7 @@
 // The oldest records that a share group has not completed, and the remedies for one of them.
 
-import {h, fill, renew, count, moment} from '../dom.js';
+import {h, fill, renew, moment} from '../dom.js';
+import {count} from '../figures.js';
 import {actionDialog, confirmationField, option, withName} from '../dialog.js';
 import {expectTopic, get, inTurn, post} from '../net.js';
 import {t, addWords} from '../words.js';

@@ -1,6 +1,7 @@
 // The Producers tab of a topic: the clients that write to it.
 
-import {h, renew, count, bytes, moment} from '../dom.js';
+import {h, renew, moment} from '../dom.js';
+import {bytes, count} from '../figures.js';
 import {commandLine} from '../dialog.js';
 import {get, inTurn} from '../net.js';
 import {t, addWords} from '../words.js';

@@ -1,7 +1,7 @@
 // The page of a share group: the state of its records, its problems, members and settings.
 
-import {h, count} from '../dom.js';
-import {figure} from '../figures.js';
+import {h} from '../dom.js';
+import {count} from '../figures.js';
 import {t, tn, addWords} from '../words.js';
 import {deadLetters} from './dead-letters.js';
 import {age, diagnosisOf, hasNoMembers, lagOf} from './lag.js';
@@ -71,8 +71,7 @@ addWords({
 });
 
 /** The numbers that only the leader of a partition knows. */
-const LIVE_COUNTS = ['waiting', 'inFlight', 'blocked'];
-const COUNTS = [...LIVE_COUNTS, 'delayed', 'dead'];
+const COUNTS = ['waiting', 'inFlight', 'blocked', 'delayed', 'dead'];
 const HOLDERS_SHOWN = 5;
 const hostOf = ({host}) => host.replace(/^\//, '');
 
@@ -118,9 +117,7 @@ function summary(g) {
       'div',
       {class: 'row facts'},
       fact(t('lag'), lagOf(g)),
-      COUNTS.map(name =>
-        fact(t('q_' + name), figure(g[name], LIVE_COUNTS.includes(name) && g.unmeasured), t('qhint_' + name)),
-      ),
+      COUNTS.map(name => fact(t('q_' + name), count(g[name]), t('qhint_' + name))),
       fact(t('lag_diagnosis'), diagnosisOf(g)),
       fact(t('type'), g.type),
       fact(t('coordinator'), String(g.coordinator)),
@@ -148,19 +145,16 @@ function partitions(g, pager) {
         ];
   const next = ({nextDueInMs: ms}) =>
     ms === undefined ? '–' : ms === 0 ? t('q_now') : t('q_in', {time: age(ms / 1000)});
-  const row = p => {
-    const live = n => (p.unmeasured ? t('unknown') : count(n));
-    return [
-      h('a', {href: routeOf(p.topic, {partition: p.partition})}, t('move', p)),
-      p.start === undefined ? t('q_notstarted') : h('b', {}, live(p.waiting)),
-      live(p.inFlight),
-      holders(p),
-      live(p.blocked),
-      count(p.delayed),
-      next(p),
-      count(p.dead),
-    ];
-  };
+  const row = p => [
+    h('a', {href: routeOf(p.topic, {partition: p.partition})}, t('move', p)),
+    p.start === undefined ? t('q_notstarted') : h('b', {}, count(p.waiting)),
+    count(p.inFlight),
+    holders(p),
+    count(p.blocked),
+    count(p.delayed),
+    next(p),
+    count(p.dead),
+  ];
   return h(
     'section',
     {class: 'card', id: 'queue'},

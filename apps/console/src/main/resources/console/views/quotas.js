@@ -1,6 +1,7 @@
 // The Quotas tab of the Security view. In an entity, an empty name denotes the default.
 
-import {h, bytes} from '../dom.js';
+import {h} from '../dom.js';
+import {bytes} from '../figures.js';
 import {get, post} from '../net.js';
 import {t} from '../words.js';
 import {field, choice, pair, rowButton, actionTable, securityDialog, hasOptionLike} from './security-forms.js';

@@ -1,6 +1,7 @@
 // Exports the listed records with their complete content. The broker converts them as dure consume does.
 
-import {h, bytes, count} from '../dom.js';
+import {h} from '../dom.js';
+import {bytes, count} from '../figures.js';
 import {actionDialog} from '../dialog.js';
 import {expectTopic, getWithinQuota} from '../net.js';
 import {t, tn} from '../words.js';

@@ -1,6 +1,7 @@
 // The dialog that writes a copy of each search result to a topic, one at a time, which preserves the order of each key.
 
-import {h, count} from '../dom.js';
+import {h} from '../dom.js';
+import {count} from '../figures.js';
 import {actionDialog, commandLine} from '../dialog.js';
 import {expectTopic} from '../net.js';
 import {t, tn} from '../words.js';

@@ -1,6 +1,7 @@
 // The table of the records view, with a column for each JSON field that the user has chosen.
 
-import {h, fill, arrange, bytes, moment} from '../dom.js';
+import {h, fill, arrange, moment} from '../dom.js';
+import {bytes} from '../figures.js';
 import {t, tn} from '../words.js';
 import {briefOf, colored, headerOf, jsonValueOf, mark, marked} from './content.js';
 import {valueAt} from './json.js';

@@ -1,6 +1,7 @@
 // The record dialog: the full key, value and headers, for viewing, copying and downloading.
 
-import {h, fill, count, bytes, moment} from '../dom.js';
+import {h, fill, moment} from '../dom.js';
+import {bytes, count} from '../figures.js';
 import {t} from '../words.js';
 import {binary, bytesOf, contentOf, errorOf, headerOf, hex, hexLines, mark, marked, schemaTag} from './content.js';
 import {hasMembers, jsonOf} from './json.js';

@@ -1,6 +1,7 @@
 // The parts of a streams group's page: the conditions that prevent it from running, and its tasks by process.
 
-import {h, count} from '../dom.js';
+import {h} from '../dom.js';
+import {count} from '../figures.js';
 import {t, tn, addWords} from '../words.js';
 import {listTable} from './listing.js';
 

@@ -1,7 +1,7 @@
 // The page of a team: its usage and limits, what slows or rejects its clients, its members, and its topics with their clients.
 
-import {h, bytes, count, fill, moment} from '../dom.js';
-import {figure} from '../figures.js';
+import {h, fill, moment} from '../dom.js';
+import {bytes, count} from '../figures.js';
 import {get} from '../net.js';
 import {t, addWords} from '../words.js';
 import {describe, userOf} from './acl-dialogs.js';
@@ -100,9 +100,9 @@ export function open(main, {argument}) {
   return {beat};
 }
 
-function usage({usage: used, complete, limits, partitions, prefix, rules, throttled}) {
+function usage({usage: used, limits, partitions, prefix, rules, throttled}) {
   const fact = (words, value) => h('div', {}, h('div', {class: 'soft'}, words), h('b', {}, value));
-  const measured = name => figure(used?.[name], !complete, bytes);
+  const measured = name => bytes(used?.[name]);
   const within = (key, text, limit, format) => (limit ? t(key, {used: text, limit: format(limit)}) : text);
   return h(
     'section',
@@ -129,7 +129,7 @@ function topics(team) {
     team.topics.map(({name, partitions, storedBytes, isDeleted}) => [
       isDeleted ? `${name} (${t('tm_deleted')})` : h('a', {href: '#/topics/' + encodeURIComponent(name)}, name),
       count(partitions),
-      figure(storedBytes, 0, bytes),
+      bytes(storedBytes),
       team.seesClients &&
         !isDeleted &&
         h(

@@ -1,6 +1,7 @@
 // The Teams tab of the Security view, which is read-only.
 
-import {h, bytes} from '../dom.js';
+import {h} from '../dom.js';
+import {bytes, count} from '../figures.js';
 import {t} from '../words.js';
 import {userOf} from './acl-dialogs.js';
 import {actionTable} from './security-forms.js';
@@ -29,8 +30,8 @@ export function list(teams) {
         team.isFull && [' ', h('span', {class: 'pill bad'}, t('sec_teamfull'))],
       ],
       team.prefix,
-      String(team.members),
-      usage(team.partitions, team.limits.partitions, String),
+      count(team.members),
+      usage(team.partitions, team.limits.partitions, count),
       usage(team.storedBytes, team.limits.storageBytes, bytes),
       team.rules.join(', '),
       team.owners.map(userOf).join(', '),
@@ -41,5 +42,5 @@ export function list(teams) {
 }
 
 function usage(used, limit, format) {
-  return (typeof used === 'number' ? format(used) : t('unknown')) + (limit ? ' / ' + format(limit) : '');
+  return format(used) + (limit ? ' / ' + format(limit) : '');
 }

@@ -1,6 +1,7 @@
 // Names the quotas that are delaying clients.
 
-import {h, bytes} from '../dom.js';
+import {h} from '../dom.js';
+import {bytes} from '../figures.js';
 import {t, addWords} from '../words.js';
 
 addWords({

@@ -1,6 +1,7 @@
 // The dialogs that create, extend, truncate, reassign and delete a topic.
 
-import {h, count, fill} from '../dom.js';
+import {h, fill} from '../dom.js';
+import {count} from '../figures.js';
 import {actionDialog, confirmationField, option, valuesOf, withName} from '../dialog.js';
 import {get, inTurn, post} from '../net.js';
 import {t, addWords} from '../words.js';

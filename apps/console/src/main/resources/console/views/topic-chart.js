@@ -1,6 +1,7 @@
 // The Charts tab of a topic: its write rate, according to the timestamps of its records.
 
-import {h, fill, count} from '../dom.js';
+import {h, fill} from '../dom.js';
+import {count} from '../figures.js';
 import {get, inTurn} from '../net.js';
 import {t, addWords} from '../words.js';
 import {listState} from './listing.js';

@@ -1,6 +1,7 @@
 // The head of a topic's page: its name, a summary, and the actions that the user may perform.
 
-import {h, bytes} from '../dom.js';
+import {h} from '../dom.js';
+import {bytes} from '../figures.js';
 import {get} from '../net.js';
 import {t, tn} from '../words.js';
 import {age} from './lag.js';

@@ -1,11 +1,12 @@
 // The topics view: the topic list, and a single topic with its records, partitions, groups and settings.
 
-import {h, fill, count, bytes} from '../dom.js';
+import {h, fill} from '../dom.js';
+import {bytes, count, omissions} from '../figures.js';
 import {warnOnPage} from '../dialog.js';
 import {expectOnPage, expectTopic, get, inTurn} from '../net.js';
 import {t, tn} from '../words.js';
-import {groupsOf, hiddenGroupsNote} from './groups.js';
-import {listState, listTable, reloading} from './listing.js';
+import {groupsOf} from './groups.js';
+import {listState, listTable, noTopics, reloading} from './listing.js';
 import {deletedLink, openDeleted} from './deleted.js';
 import {messages} from './messages.js';
 import {readOnlyMark, readOnlyNote} from './mirrors.js';
@@ -22,7 +23,7 @@ export function open(main, context) {
   return context.argument ? one(main, context) : list(main, context);
 }
 
-function list(main, {values, state}) {
+function list(main, {values}) {
   const body = h('div', {class: 'card'}, t('loading'));
   const said = h('span', {role: 'status', class: 'goodtext'});
   const listing = listState('topics', values, () => load());
@@ -31,20 +32,9 @@ function list(main, {values, state}) {
     4500,
     () => get('topics', listing.values()),
     page => [
-      page.topics.length
-        ? [topicTable(page.topics, listing), hiddenGroupsNote(state)]
-        : h(
-            'p',
-            {class: 'empty'},
-            t(
-              listing.values().filter || page.total
-                ? 'notopicmatch'
-                : state.pulse?.may.cluster === false
-                  ? 'nonevisible'
-                  : 'mapempty',
-            ),
-          ),
+      page.topics.length ? topicTable(page.topics, listing) : h('p', {class: 'empty'}, noTopics(page, listing)),
       pager(page, from => listing.set({from})),
+      omissions(page.total, page.topics[0]?.groups),
     ],
   );
   const make = h(
@@ -106,7 +96,7 @@ function topicTable(topics, listing) {
         known(topic.records, count),
         known(topic.bytes, bytes),
         known(topic.rate, rate),
-        topic.groups ? h('a', {href: link + '/groups'}, count(topic.groups)) : '0',
+        topic.groups > 0 ? h('a', {href: link + '/groups'}, count(topic.groups)) : count(topic.groups),
         count(topic.partitions),
         count(topic.replicas),
         stateOf(topic),

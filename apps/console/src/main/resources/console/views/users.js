@@ -1,6 +1,7 @@
 // The Users tab of the Security view. A password is sent only in the body of a request, and is never part of a command.
 
-import {h, count} from '../dom.js';
+import {h} from '../dom.js';
+import {count} from '../figures.js';
 import {confirmationField} from '../dialog.js';
 import {post} from '../net.js';
 import {t} from '../words.js';

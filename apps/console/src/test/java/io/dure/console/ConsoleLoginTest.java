@@ -220,10 +220,13 @@ class ConsoleLoginTest {
             "rights?topic=shown")) {
       HttpResponse<String> response = get("/api/" + path, basic("ann", "secret"));
       assertThat(response.statusCode()).as(path + response.body()).isEqualTo(200);
-      assertThat(response.body()).as(path).doesNotContainPattern("hidden(?!\":\\d)");
+      assertThat(response.body()).as(path).doesNotContainPattern("hidden(?!\":\\d|_topics)");
     }
     assertThat(get("/api/pulse", basic("ann", "secret")).body())
-        .contains("\"topics\":2", "\"partitions\":2", "shown-too");
+        .as("the totals of the cluster include the hidden topics")
+        .contains("\"topics\":4", "\"partitions\":4", "shown-too");
+    assertThat(get("/api/topics", basic("ann", "secret")).body())
+        .contains("\"total\":2", "\"partial\":{\"total\":\"hidden_topics\"}");
     assertThat(get("/api/group?group=billing", basic("ann", "secret")).body()).contains("shown");
     for (String path : List.of("topic", "records", "record", "messages", "rights")) {
       for (String topic : List.of("hidden", "nowhere")) {

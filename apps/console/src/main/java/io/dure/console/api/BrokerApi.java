@@ -6,7 +6,7 @@ import io.dure.base.NodeId;
 import io.dure.config.BalanceKeys;
 import io.dure.config.Scope;
 import io.dure.console.access.UserPermissions;
-import io.dure.console.node.PartitionSummary;
+import io.dure.console.node.BrokerMode;
 import io.dure.doctor.BalanceCheck;
 import io.dure.doctor.Drain;
 import io.dure.http.Query;
@@ -25,7 +25,6 @@ import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.NodeStatus;
 import io.dure.security.AclOperation;
-import io.dure.text.JsonWriter.Inline;
 import io.dure.text.Units;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,8 +47,8 @@ record BrokerApi(
   private record DrainState(int leads, int stranded, String partitions) {}
 
   /**
-   * Returns what the pulse lacks, and counts that include hidden topics. Values that a broker or
-   * the controller did not report are omitted.
+   * Returns the details of the brokers. Values that a broker or the controller did not report are
+   * omitted.
    */
   Response list(Query query) {
     record Row(
@@ -59,11 +58,9 @@ record BrokerApi(
         Optional<NodeStatus.Disk> disk,
         Optional<BalanceReport.Load> load,
         Optional<BalanceOutlook.Rates> rates,
-        DrainState drain,
-        @Inline ClusterApi.Counts counts) {}
+        DrainState drain) {}
     ClusterImage image = wholeImage.get();
     var drains = new Drains(image);
-    PartitionSummary summary = PartitionSummary.of(image);
     Map<NodeId, NodeStatus> statuses = PeerConsoles.all(nodeView, DescribeNode::new);
     Optional<BalanceReport> balance =
         nodeView.quorum().flatMap(NodeView.Quorum::leader).flatMap(_ -> reader.balance());
@@ -75,7 +72,7 @@ record BrokerApi(
       rows.add(
           new Row(
               node.value(),
-              image.isLeaving(node) ? "decommissioned" : image.isDrained(node) ? "drained" : "open",
+              BrokerMode.of(image, node).text(),
               status.map(NodeStatus::version),
               status.flatMap(NodeStatus::disk),
               balance.map(it -> it.loads().get(node.value())),
@@ -83,8 +80,7 @@ record BrokerApi(
                   .flatMap(it -> it.outlookOf(node.value()))
                   .flatMap(BalanceOutlook.Broker::rates),
               new DrainState(
-                  drain.leads(), drain.stranded().size(), drain.names(permissions::showsTopic)),
-              ClusterApi.Counts.of(summary, node)));
+                  drain.leads(), drain.stranded().size(), drain.names(permissions::showsTopic))));
     }
     boolean mayAlter =
         mayWrite

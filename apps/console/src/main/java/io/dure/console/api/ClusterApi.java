@@ -4,6 +4,7 @@ import io.dure.base.ClusterIds;
 import io.dure.base.Identity;
 import io.dure.base.NodeId;
 import io.dure.console.access.UserPermissions;
+import io.dure.console.node.BrokerMode;
 import io.dure.console.node.Event;
 import io.dure.console.node.Events;
 import io.dure.console.node.History;
@@ -52,6 +53,7 @@ final class ClusterApi {
   private static final int MAX_PLANNED_MOVES = 50;
 
   private final NodeView nodeView;
+  private final VisibleTopics visible;
   private final ClusterReader reader;
   private final Events events;
   private final UserPermissions permissions;
@@ -60,11 +62,13 @@ final class ClusterApi {
 
   ClusterApi(
       NodeView nodeView,
+      VisibleTopics visible,
       ClusterReader reader,
       Events events,
       UserPermissions permissions,
       boolean mayWrite) {
     this.nodeView = nodeView;
+    this.visible = visible;
     this.reader = reader;
     this.events = events;
     this.permissions = permissions;
@@ -73,7 +77,7 @@ final class ClusterApi {
 
   /** Returns the counts for the current image. They are computed once per image. */
   private synchronized PartitionSummary summary() {
-    ClusterImage image = nodeView.image();
+    ClusterImage image = visible.forTotals();
     if (!Identity.same(partitionSummary.image(), image)) {
       partitionSummary = PartitionSummary.of(image);
     }
@@ -121,6 +125,8 @@ final class ClusterApi {
             .put("cluster", image.clusterId().map(Object::toString).orElse(""))
             .put("clusterId", image.clusterId().map(ClusterIds::text).orElse(""))
             .put("topics", now.topics())
+            .put("visibleTopics", nodeView.image().topics().size())
+            .put("partial", visible.omittedFrom("visibleTopics").partial())
             .put("partitions", now.partitions())
             .put("offline", now.offline())
             .put("behind", now.behind())
@@ -159,7 +165,7 @@ final class ClusterApi {
         || permissions.showsOnCluster(AclOperation.CREATE);
   }
 
-  record Counts(int leads, int copies, int behind) {
+  private record Counts(int leads, int copies, int behind) {
     static Counts of(PartitionSummary summary, NodeId broker) {
       PartitionSummary.BrokerCounts counts = summary.of(broker);
       return new Counts(counts.leads(), counts.replicas(), counts.behind());
@@ -167,17 +173,30 @@ final class ClusterApi {
   }
 
   private record Broker(
-      int id, String address, String rack, boolean live, boolean heard, @Inline Counts counts) {}
+      int id,
+      String address,
+      String rack,
+      boolean live,
+      boolean heard,
+      String mode,
+      @Inline Counts counts,
+      Optional<Map<String, String>> partial) {}
 
   private Broker broker(BrokerImage broker, PartitionSummary now) {
     NodeId node = broker.node();
+    Omissions omissions =
+        permissions.showsCluster()
+            ? new Omissions()
+            : visible.omittedFrom("leads", "copies", "behind");
     return new Broker(
         node.value(),
         broker.endpoint().toString(),
         broker.rack().orElse(""),
         broker.live(),
         nodeView.reachable(node),
-        Counts.of(now, node));
+        BrokerMode.of(now.image(), node).text(),
+        Counts.of(now, node),
+        omissions.partial());
   }
 
   /**
@@ -186,15 +205,15 @@ final class ClusterApi {
    * of {@code topic}. {@code detailTopics} limits the topics of an individual listing.
    */
   Response map(Query query) {
-    PartitionSummary now = summary();
+    ClusterImage image = nodeView.image();
     boolean internal = query.flag("internal");
     String filter = query.value("filter").orElse("");
     List<TopicImage> topics =
-        now.image().topics().stream()
+        image.topics().stream()
             .filter(topic -> (internal || !topic.internal()) && topic.name().contains(filter))
             .toList();
     if (query.flag("problemsFirst")) {
-      topics = problemsFirst(topics, now.image());
+      topics = problemsFirst(topics, image);
     }
     int partitions = topics.stream().mapToInt(topic -> topic.partitions().size()).sum();
     Optional<String> chosen = query.value("topic");
@@ -203,7 +222,6 @@ final class ClusterApi {
             && topics.size() <= query.number("detailTopics", MAX_DETAIL, 0, MAX_DETAIL);
     Paging requested = Paging.of(query, "from", topics, TOPICS_PER_PAGE);
     Paging paging = detail ? new Paging(topics.size(), 0, topics.size()) : requested;
-    ClusterImage image = now.image();
     List<Record> rows =
         paging.map(
             topics,
@@ -212,8 +230,15 @@ final class ClusterApi {
                     ? partitions(it, image)
                     : sums(it, image));
     record Result(
-        long image, boolean detail, int partitions, @Inline Paging paging, List<Record> topics) {}
-    return Response.of(new Result(image.endOffset(), detail, partitions, paging, rows));
+        long image,
+        boolean detail,
+        int partitions,
+        @Inline Paging paging,
+        List<Record> topics,
+        Optional<Map<String, String>> partial) {}
+    Omissions omissions = visible.omittedFrom("partitions", "total");
+    return Response.of(
+        new Result(image.endOffset(), detail, partitions, paging, rows, omissions.partial()));
   }
 
   /** Orders the topics with offline partitions first, then the under-replicated ones. */
@@ -318,6 +343,7 @@ final class ClusterApi {
             .put("moves", moving.stream().map(move -> move.progress(sizes)).toList())
             .put("balance", report.map(it -> it.enabled() ? "on" : "paused").orElse(""))
             .put("planned", planned.size())
+            .put("partial", visible.omittedFrom("planned").partial())
             .put("remaining", report.map(BalanceReport::remaining))
             .put("carried", loads)
             .put(

@@ -2,6 +2,7 @@ package io.dure.console.api;
 
 import io.dure.admin.OffsetReset;
 import io.dure.admin.OffsetUndo;
+import io.dure.console.api.Omissions.Reason;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.operations.ClusterClient;
@@ -110,10 +111,12 @@ record GroupActions(NodeView nodeView, ClusterReader reader, GroupLag lag, Visib
 
   /** Opens the JSON object of a reset. The caller must close it. */
   private static JsonWriter summary(List<OffsetReset<TopicPartition>> resets) {
+    long uncounted = resets.stream().mapToLong(OffsetReset::uncounted).sum();
     return new JsonWriter()
         .begin()
         .put("total", resets.size())
-        .put("uncounted", resets.stream().mapToLong(OffsetReset::uncounted).sum())
+        .put("uncounted", uncounted)
+        .put("partial", new Omissions().mark(uncounted > 0, Reason.UNMEASURED, "skipped").partial())
         .put("skipped", resets.stream().mapToLong(it -> it.skipped().orElse(0L)).sum())
         .put("repeated", resets.stream().mapToLong(it -> it.repeated().orElse(0L)).sum())
         .put("partitions", resets.stream().limit(MAX_PREVIEW_ROWS).map(Row::new).toList());

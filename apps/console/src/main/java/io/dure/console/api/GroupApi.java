@@ -4,6 +4,7 @@ import io.dure.admin.LagDiagnosis;
 import io.dure.admin.StreamsDescription;
 import io.dure.admin.TopologyProblem;
 import io.dure.console.access.UserPermissions;
+import io.dure.console.api.Omissions.Reason;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.model.LagPoint;
@@ -69,6 +70,18 @@ record GroupApi(
     json.put("topics", progress.map(known -> known.topics().size()).orElse(0))
         .put("lag", progress.map(GroupProgress::records).orElse(0L))
         .put("seconds", lags.stream().mapToDouble(GroupLag.Lag::seconds).max().orElse(0));
+    new Omissions()
+        .mark(progress.isEmpty(), Reason.UNMEASURED, "topics", "lag", "seconds")
+        .mark(
+            progress.filter(it -> it.hidden() > 0).isPresent(),
+            Reason.HIDDEN_TOPICS,
+            "topics",
+            "lag",
+            "seconds",
+            "deleted")
+        .mark(progress.filter(it -> it.unmeasured() > 0).isPresent(), Reason.UNMEASURED, "lag")
+        .mark(progress.filter(it -> it.untimed() > 0).isPresent(), Reason.UNMEASURED, "seconds")
+        .write(json);
     progress.ifPresent(known -> {
       LagDiagnosis.Facts facts = known.facts(group, lag.monitor(), nodeView.wallMs());
       write(json, facts.diagnosis().given(known.hidden() > 0, isThrottled), facts.trend());

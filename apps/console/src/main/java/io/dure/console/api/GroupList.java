@@ -50,6 +50,7 @@ record GroupList(NodeView nodeView, VisibleGroups groups, GroupApi details, Queu
     List<Consumer<JsonWriter>> rows = measure(page, topic);
     var json = new JsonWriter().begin().members(paging);
     json.put("complete", all.isComplete());
+    groups.omittedFrom(all, topic.isPresent(), "total").write(json);
     json.array(
         "groups",
         into -> {

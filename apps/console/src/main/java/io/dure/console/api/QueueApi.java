@@ -5,6 +5,7 @@ import io.dure.admin.LagDiagnosis.Kind;
 import io.dure.admin.QueueTotals;
 import io.dure.config.Scope;
 import io.dure.console.access.UserPermissions;
+import io.dure.console.api.Omissions.Reason;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.metadata.ClusterImage;
@@ -97,12 +98,22 @@ record QueueApi(
         .put("seconds", -1)
         .put("hidden", queue.hidden())
         .members(totals);
-
+    omissions(totals, queue.hidden() > 0).write(json);
     GroupApi.write(
         json,
         new LagDiagnosis(diagnose(queue, totals, trend), List.of())
             .given(queue.hidden() > 0, false),
         trend);
+  }
+
+  /** The coordinator stores the delayed and dead records, so only the others need the leaders. */
+  private static Omissions omissions(QueueTotals totals, boolean hidesTopics) {
+    String[] live = {"lag", "waiting", "inFlight", "blocked"};
+    String[] stored = {"topics", "delayed", "archiving", "failed", "dead", "deleted"};
+    return new Omissions()
+        .mark(hidesTopics, Reason.HIDDEN_TOPICS, live)
+        .mark(hidesTopics, Reason.HIDDEN_TOPICS, stored)
+        .mark(totals.unmeasured() > 0, Reason.UNMEASURED, live);
   }
 
   private static Kind diagnose(Queue queue, QueueTotals totals, List<LagPoint> trend) {
@@ -159,15 +170,18 @@ record QueueApi(
         @Inline QueueTotals totals,
         Optional<Long> start,
         Optional<Long> nextDueInMs,
-        Optional<List<Holder>> holders) {}
+        Optional<List<Holder>> holders,
+        Optional<Map<String, String>> partial) {}
+    QueueTotals totals = QueueTotals.of(partition);
     Optional<ShareStatus> status = partition.status();
     return new Row(
         partition.topic(),
         partition.index(),
-        QueueTotals.of(partition),
+        totals,
         status.map(it -> it.summary().start()),
         status.flatMap(it -> it.summary().nextDueMs()).map(dueMs -> Math.max(0, dueMs - nowMs)),
-        status.map(it -> it.holders().stream().map(Holder::new).toList()));
+        status.map(it -> it.holders().stream().map(Holder::new).toList()),
+        omissions(totals, false).partial());
   }
 
   private static List<?> problems(Queue queue) {

@@ -67,7 +67,8 @@ final class Routes {
     this.permissions = permissions;
     this.recordAccess = new RecordAccess(node, permissions);
 
-    var cluster = new ClusterApi(node, reader, events, permissions, mayWrite);
+    var visibleTopics = new VisibleTopics(node, wholeImage, permissions);
+    var cluster = new ClusterApi(node, visibleTopics, reader, events, permissions, mayWrite);
     var mirrors = new MirrorApi(node);
     get("pulse", cluster::pulse);
     get("map", cluster::map);
@@ -94,7 +95,7 @@ final class Routes {
     var statistics = new TopicStatistics(node, reader);
     var topics = new TopicApi(node, reader, permissions, mayWrite);
     var topicActions = new TopicActions(node, reader, statistics);
-    get("topics", new TopicList(node, statistics, visibleGroups)::list);
+    get("topics", new TopicList(node, visibleTopics, statistics, visibleGroups)::list);
     get("topic", topics::one);
     get("topic/summary", query -> topics.summary(query, statistics));
     get("rights", topics::offered);

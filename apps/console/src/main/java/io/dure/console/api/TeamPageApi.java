@@ -2,10 +2,12 @@ package io.dure.console.api;
 
 import io.dure.admin.AclFields;
 import io.dure.console.access.UserPermissions;
+import io.dure.console.api.Omissions.Reason;
 import io.dure.doctor.TeamCheck;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.metadata.team.Team;
+import io.dure.metadata.team.TeamUsage;
 import io.dure.metadata.team.TopicRule;
 import io.dure.operations.ClusterClient;
 import io.dure.operations.ClusterReader;
@@ -17,8 +19,10 @@ import io.dure.rpc.ClientAdminRequest.Selection;
 import io.dure.rpc.ClientStatus;
 import io.dure.rpc.TeamReport;
 import io.dure.text.JsonWriter;
+import io.dure.text.JsonWriter.Inline;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Serves a team as its members and the administrators see it, and the clients of its topics. */
@@ -46,6 +50,16 @@ record TeamPageApi(NodeView nodeView, ClusterReader reader, UserPermissions perm
                         .filter(quota -> it.principal().equals(Team.USER_TYPE + quota.user()))
                         .toList()))
             .toList();
+    record Usage(@Inline TeamUsage measured, Optional<Map<String, String>> partial) {}
+    Omissions omissions =
+        new Omissions()
+            .mark(
+                !report.isUsageComplete(),
+                Reason.UNMEASURED,
+                "storedBytes",
+                "deletedBytes",
+                "bytesInPerSecond",
+                "bytesOutPerSecond");
     Team team = report.team();
     Paging paging = Paging.of(query, "from", report.topics(), TOPICS_PER_PAGE);
     var json = new JsonWriter().begin().members(paging);
@@ -54,8 +68,7 @@ record TeamPageApi(NodeView nodeView, ClusterReader reader, UserPermissions perm
         .put("limits", team.limits())
         .put("rules", team.rules().stream().map(TopicRule::text).toList())
         .put("partitions", report.partitions())
-        .put("usage", report.usage())
-        .put("complete", report.isUsageComplete())
+        .put("usage", report.usage().map(it -> new Usage(it, omissions.partial())))
         .put("members", members)
         .put("topics", paging.map(report.topics(), it -> it))
         .put("shares", report.shares().stream().map(AclFields::of).toList())

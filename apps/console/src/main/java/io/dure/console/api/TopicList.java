@@ -16,7 +16,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Serves the topic list, sorted and paginated. */
-record TopicList(NodeView nodeView, TopicStatistics statistics, VisibleGroups groups) {
+record TopicList(
+    NodeView nodeView, VisibleTopics visible, TopicStatistics statistics, VisibleGroups groups) {
   private static final int TOPICS_PER_PAGE = 100;
 
   private record Row(TopicImage topic, Totals totals, long groups) {}
@@ -43,7 +44,10 @@ record TopicList(NodeView nodeView, TopicStatistics statistics, VisibleGroups gr
             .toList();
     Paging paging = Paging.of(query, "from", rows, TOPICS_PER_PAGE);
     var json = new JsonWriter().begin().members(paging);
-    json.array("topics", into -> paging.map(rows, it -> it).forEach(row -> write(into, row)));
+    visible.omittedFrom("total").write(json);
+    Omissions ofRows = groups.omittedFrom(groups.all(), true, "groups");
+    json.array(
+        "topics", into -> paging.map(rows, it -> it).forEach(row -> write(into, row, ofRows)));
     return Response.json(json.end().toString());
   }
 
@@ -65,7 +69,7 @@ record TopicList(NodeView nodeView, TopicStatistics statistics, VisibleGroups gr
     return (query.flag("descending") ? order.reversed() : order).thenComparing(byName);
   }
 
-  private void write(JsonWriter json, Row row) {
+  private void write(JsonWriter json, Row row, Omissions omissions) {
     TopicImage topic = row.topic();
     PartitionSummary partitionSummary = PartitionSummary.of(nodeView.image(), List.of(topic));
     json.begin()
@@ -81,6 +85,7 @@ record TopicList(NodeView nodeView, TopicStatistics statistics, VisibleGroups gr
     row.totals().records().ifPresent(records -> json.put("records", records));
     row.totals().bytes().ifPresent(bytes -> json.put("bytes", bytes));
     row.totals().rate().ifPresent(rate -> json.put("rate", rate));
+    omissions.write(json);
     json.put("groups", row.groups()).end();
   }
 }

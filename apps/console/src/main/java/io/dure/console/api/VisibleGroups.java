@@ -1,6 +1,7 @@
 package io.dure.console.api;
 
 import io.dure.console.access.UserPermissions;
+import io.dure.console.api.Omissions.Reason;
 import io.dure.http.Query;
 import io.dure.operations.ClusterClient;
 import io.dure.operations.GroupReader.Group;
@@ -29,6 +30,20 @@ record VisibleGroups(LagMonitor monitor, UserPermissions permissions) {
             .sorted(Comparator.comparing(Group::id))
             .toList(),
         listing.isComplete());
+  }
+
+  /**
+   * Marks counts of the groups that {@link #all} has returned.
+   *
+   * @param needsOffsets whether they cover only the groups that the user may describe
+   */
+  Omissions omittedFrom(Listing listing, boolean needsOffsets, String... counts) {
+    boolean mayHide =
+        !permissions.showsCluster()
+            || (needsOffsets && !listing.groups().stream().allMatch(it -> mayDescribe(it.id())));
+    return new Omissions()
+        .mark(!listing.isComplete(), Reason.MISSING_COORDINATOR, counts)
+        .mark(mayHide, Reason.HIDDEN_GROUPS, counts);
   }
 
   boolean mayDescribe(String group) {

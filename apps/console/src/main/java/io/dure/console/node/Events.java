@@ -79,6 +79,7 @@ public final class Events {
     delta
         .removedBrokers()
         .forEach(gone -> add(Event.Kind.BROKER_REMOVED, Map.of("broker", text(gone.node()))));
+    onModes(older, newer);
     onTopics(older, delta);
     onPartitions(older, newer, delta, affected);
   }
@@ -105,6 +106,21 @@ public final class Events {
       add(Event.Kind.BROKER_AWAY, facts);
     } else if (!before.get().live() && now.live()) {
       add(Event.Kind.BROKER_BACK, facts);
+    }
+  }
+
+  private void onModes(ClusterImage older, ClusterImage newer) {
+    for (BrokerImage broker : newer.brokers()) {
+      BrokerMode mode = BrokerMode.of(newer, broker.node());
+      if (mode != BrokerMode.of(older, broker.node())) {
+        Event.Kind kind =
+            switch (mode) {
+              case OPEN -> Event.Kind.BROKER_IN_SERVICE;
+              case DRAINED -> Event.Kind.BROKER_DRAINED;
+              case DECOMMISSIONED -> Event.Kind.BROKER_DECOMMISSIONED;
+            };
+        add(kind, Map.of("broker", text(broker.node())));
+      }
     }
   }
 

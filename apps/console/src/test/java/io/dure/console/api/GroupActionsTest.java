@@ -35,7 +35,8 @@ class GroupActionsTest {
   void previewShowsOldAndNewOffsetsWithoutCommitting() {
     assertThat(api.get("group/reset", "group=billing&to=time:40000"))
         .contains(
-            "\"total\":2,\"uncounted\":30,\"skipped\":0,\"repeated\":50",
+            "\"total\":2,\"uncounted\":30",
+            "\"partial\":{\"skipped\":\"unmeasured\"},\"skipped\":0,\"repeated\":50",
             "\"partition\":0,\"offset\":40,\"previous\":90,\"distance\":-50}",
             "\"partition\":1,\"offset\":40,\"uncounted\":30}");
     assertThat(committed()).isEqualTo(node.committed);
