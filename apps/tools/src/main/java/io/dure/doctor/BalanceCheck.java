@@ -25,7 +25,11 @@ public final class BalanceCheck {
 
   /** The other problems may be intended. */
   private static final Set<Code> WARNINGS =
-      Set.of(Code.REPLICAS_WAIT_FOR_SPACE, Code.BROKER_LOSS_LACKS_SPACE, Code.DISK_CANNOT_SHED);
+      Set.of(
+          Code.REPLICAS_WAIT_FOR_SPACE,
+          Code.BROKER_LOSS_LACKS_SPACE,
+          Code.DISK_CANNOT_SHED,
+          Code.COPIES_PAUSED);
 
   private BalanceCheck() {}
 

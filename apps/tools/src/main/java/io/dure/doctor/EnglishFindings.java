@@ -250,6 +250,10 @@ final class EnglishFindings {
           new FindingText(
               "Broker {brokers} sends more than the others, and no exchange of leaders would help while each topic keeps even leader counts.",
               "Give the busiest topics more partitions. A partition with a single replica cannot change its leader.");
+      case COPIES_PAUSED ->
+          new FindingText(
+              "Moves are waiting, because replica.copy.bytes.per.second is 0 on broker {brokers}.",
+              "To resume them, raise or remove that setting.");
       case UNEVEN_FOR_RECENT_MOVES ->
           new FindingText(
               "Broker {brokers} sends more than the others, but leaders were exchanged recently.",

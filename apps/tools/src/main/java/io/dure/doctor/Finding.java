@@ -65,6 +65,7 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     UNEVEN_FOR_HOT_PARTITION,
     UNEVEN_FOR_LEADER_COUNTS,
     UNEVEN_FOR_RECENT_MOVES,
+    COPIES_PAUSED,
     BALANCE_UNKNOWN,
     MAJORITY_AT_RISK,
     LINK_BROKEN,

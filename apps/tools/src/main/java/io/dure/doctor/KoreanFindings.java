@@ -219,6 +219,10 @@ final class KoreanFindings {
           new FindingText(
               "브로커 {brokers}의 송신량이 많지만, 토픽별 리더 수를 고르게 유지하면서 이를 줄일 리더 교환이 없습니다.",
               "트래픽이 많은 토픽의 파티션을 늘리세요. 복제본이 하나인 파티션은 리더를 바꿀 수 없습니다.");
+      case COPIES_PAUSED ->
+          new FindingText(
+              "브로커 {brokers}의 replica.copy.bytes.per.second가 0이므로 이동이 대기 중입니다.",
+              "이동을 재개하려면 이 설정을 높이거나 제거하세요.");
       case UNEVEN_FOR_RECENT_MOVES ->
           new FindingText(
               "브로커 {brokers}의 송신량이 많지만 최근에 리더를 교환했습니다.",

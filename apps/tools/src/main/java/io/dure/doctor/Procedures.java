@@ -68,6 +68,7 @@ public final class Procedures {
           UNEVEN_FOR_LEADER_COUNTS,
           UNEVEN_FOR_RECENT_MOVES ->
           "docs/operate/balancing.md#warnings";
+      case COPIES_PAUSED -> "docs/operate/balancing.md#speed";
       case LEADERS_UNEVEN, BROKER_EMPTY -> "docs/operate/balancing.md";
       case UPGRADE_NOT_FINALIZED -> "docs/operate/upgrade.md#finalizing-the-upgrade";
       case ONE_VOTER -> "docs/deploy/cluster.md#metadata-quorum";

@@ -4,6 +4,8 @@ import static io.dure.text.Json.object;
 
 import io.dure.cli.client.DureAdmin;
 import io.dure.cli.terminal.Progress;
+import io.dure.config.BalanceKeys;
+import io.dure.model.BalanceOutlook;
 import io.dure.model.BalanceOutlook.Remaining;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.BalanceReport;
@@ -46,8 +48,12 @@ public final class BalanceView {
 
   /** Returns a step with the bytes and the time that all moves still need, where they are known. */
   static Progress.Step progress(BalanceReport report, long left, String text) {
+    boolean isPaused = report.outlook().problem(BalanceOutlook.Kind.COPIES_PAUSED).isPresent();
     return new Progress.Step(
-        left, text, forecast(report.remaining()), report.remaining().timeMs().isPresent());
+        left,
+        isPaused ? text + "; paused by " + BalanceKeys.COPY_RATE.key() + "=0" : text,
+        forecast(report.remaining()),
+        report.remaining().timeMs().isPresent());
   }
 
   static String forecast(Remaining remaining) {

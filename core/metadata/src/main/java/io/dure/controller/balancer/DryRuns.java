@@ -116,13 +116,17 @@ final class DryRuns {
     if (input.disks().hasSeparateDisks() && (!isKnown || lacksDisk)) {
       problems.add(Problem.of(Kind.BALANCE_UNKNOWN, List.of(), List.of()));
     }
+    RemainingMoves remaining = RemainingMoves.of(input, plan.moves());
+    if (!remaining.pausedLeaders().isEmpty()) {
+      problems.add(Problem.of(Kind.COPIES_PAUSED, remaining.pausedLeaders(), List.of()));
+    }
     return new Result(
         isKnown ? loads.brokerLoads(input.image()) : Map.of(),
         plan.moves().stream().limit(MAX_REPORTED).toList(),
         ongoing(input.image()),
         BrokerOutlooks.of(input, plan.moves(), new DiskForecast(input, settingsOf)),
         problems,
-        RemainingMoves.of(input, plan.moves()));
+        remaining);
   }
 
   private static List<CommandResult.OngoingReassignment> ongoing(ClusterImage image) {

@@ -21,8 +21,9 @@ final class MoveForecast {
 
   Remaining observe(RemainingMoves moves, long nowMs) {
     if (moves.partitions() == 0
+        || !moves.pausedLeaders().isEmpty()
         || (!samples.isEmpty() && moves.partitions() > samples.getFirst().partitions)) {
-      samples.clear(); // other moves have begun, or will
+      samples.clear(); // the past rate says nothing about the next moves
     }
     Optional<Long> timeMs =
         moves

@@ -4,7 +4,10 @@ import static io.dure.controller.TestCluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.config.BalanceKeys;
+import io.dure.controller.api.Command;
+import io.dure.metadata.ConfigResource;
 import io.dure.metadata.PartitionImage;
+import io.dure.model.BalanceOutlook.Kind;
 import io.dure.model.BalanceOutlook.Remaining;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,6 +87,26 @@ class MoveProgressTest extends BalancedCluster {
     join(4);
 
     assertThat(remaining()).isEqualTo(new Remaining(9, Optional.empty(), Optional.empty()));
+  }
+
+  @Test
+  void pausedCopiesAreReportedAndHaveNoEstimate() {
+    create("t", 4);
+    bytes = _ -> 100 * GB;
+    reportSizes();
+    completesCopies = false;
+    join(4);
+    advanceTime(1_000);
+    assertThat(describeBalance().outlook().problem(Kind.COPIES_PAUSED)).isEmpty();
+    advanceTime(10_000);
+    bytes = _ -> 50 * GB;
+    partitions().forEach(it -> reportLoad(it, node(4)));
+    assertThat(remaining().timeMs()).isPresent();
+
+    change(ConfigResource.ALL_BROKERS, BalanceKeys.COPY_RATE.key(), Command.Change.SET, "0");
+
+    assertThat(remaining().timeMs()).isEmpty();
+    assertThat(describeBalance().outlook().problem(Kind.COPIES_PAUSED)).isPresent();
   }
 
   @Test
