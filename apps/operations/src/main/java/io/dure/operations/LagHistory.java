@@ -24,8 +24,22 @@ public final class LagHistory {
     /** The lag in each slot; negative if it was not measured. */
     final long[] lags = new long[MAX_SAMPLES];
 
+    /** The number of partitions that the lags cover. */
+    private int partitions;
+
     Series() {
       Arrays.fill(lags, -1);
+    }
+
+    /** Discards the lags of other partitions, which cannot be compared with later ones. */
+    void add(int slot, TopicLag lag) {
+      if (partitions != lag.partitions()) {
+        partitions = lag.partitions();
+        Arrays.fill(lags, -1);
+      }
+      if (lags[slot] < 0 && lag.complete()) {
+        lags[slot] = lag.records();
+      }
     }
 
     boolean isEmpty() {
@@ -61,8 +75,8 @@ public final class LagHistory {
           byGroup.computeIfAbsent(group.getKey(), _ -> new HashMap<>()).put(lag.topic(), series);
           count++;
         }
-        if (series != null && series.lags[slot] < 0 && lag.complete()) {
-          series.lags[slot] = lag.records();
+        if (series != null) {
+          series.add(slot, lag);
         }
       }
     }

@@ -35,11 +35,16 @@ public final class LagMonitor implements AutoCloseable {
   /**
    * The lag of a group on one topic.
    *
+   * @param partitions the number of partitions on which the group has stored progress
    * @param complete whether the leaders of all partitions with a committed offset responded
    */
-  public record TopicLag(String topic, long records, boolean complete) {
+  public record TopicLag(String topic, int partitions, long records, boolean complete) {
     TopicLag plus(TopicLag other) {
-      return new TopicLag(topic, records + other.records, complete && other.complete);
+      return new TopicLag(
+          topic,
+          partitions + other.partitions,
+          records + other.records,
+          complete && other.complete);
     }
   }
 
@@ -176,7 +181,7 @@ public final class LagMonitor implements AutoCloseable {
                 Optional.ofNullable(ends.get(each.topicPartition())));
         long lag = known.map(PartitionLag::records).orElse(0L);
         topics.merge(
-            each.topic(), new TopicLag(each.topic(), lag, known.isPresent()), TopicLag::plus);
+            each.topic(), new TopicLag(each.topic(), 1, lag, known.isPresent()), TopicLag::plus);
         if (lag > 0 && !idle.contains(group) && waiting.size() < MAX_WAITING) {
           var position = new Position(group, each);
           waiting.put(position, waitingSinceMs.getOrDefault(position, nowMs));
@@ -201,7 +206,7 @@ public final class LagMonitor implements AutoCloseable {
           QueueTotals totals = QueueTotals.of(each);
           topics.merge(
               each.topic(),
-              new TopicLag(each.topic(), totals.lag(), totals.unmeasured() == 0),
+              new TopicLag(each.topic(), 1, totals.lag(), totals.unmeasured() == 0),
               TopicLag::plus);
         }
         lags.put(group, List.copyOf(topics.values()));

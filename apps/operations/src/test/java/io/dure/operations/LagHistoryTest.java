@@ -14,7 +14,7 @@ class LagHistoryTest {
 
   private void add(int sample, boolean complete) {
     history.add(
-        sample * LagHistory.INTERVAL_MS, Map.of("new", List.of(new TopicLag("t", 7, complete))));
+        sample * LagHistory.INTERVAL_MS, Map.of("new", List.of(new TopicLag("t", 3, 7, complete))));
   }
 
   @Test
@@ -26,10 +26,19 @@ class LagHistoryTest {
   }
 
   @Test
+  void lagOfFewerPartitionsIsNotShownAsLowerLag() {
+    history.add(0, Map.of("new", List.of(new TopicLag("t", 2, 0, true))));
+    add(1, true);
+
+    assertThat(history.of("new", _ -> true))
+        .containsExactly(new LagPoint(LagHistory.INTERVAL_MS, 7));
+  }
+
+  @Test
   void fullHistoryAcceptsNewGroupOnlyAfterOldSeriesExpire() {
     List<TopicLag> many =
         IntStream.range(0, LagHistory.MAX_SERIES)
-            .mapToObj(i -> new TopicLag("t" + i, 1, true))
+            .mapToObj(i -> new TopicLag("t" + i, 1, 1, true))
             .toList();
     history.add(0, Map.of("old", many));
     for (int sample = 1; sample < LagHistory.MAX_SAMPLES; sample++) {
