@@ -12,10 +12,15 @@ export default async function ({page, broker, check, until}) {
   await form.locator('[name=key]').fill('k');
   await page.keyboard.press('Enter');
   await page.keyboard.type('unsent');
+  await form.getByRole('button', {name: 'Add header'}).click();
+  await page.keyboard.type('trace');
+  await page.keyboard.press('Enter');
+  await page.keyboard.type('7');
+  await sees('Enter in the name of a header moves to its value', '-H trace=7');
   await page.goto(`${broker.url}/#/topics/drafts/schemas`);
   await sees('the schemas are shown', 'schema register drafts FILE');
   await page.goto(`${broker.url}/#/topics/drafts`);
-  await sees('Enter in the key has written nothing', 'All 5 records');
+  await sees('Enter in a field has written nothing', 'All 5 records');
   check('the draft has remained', await form.locator('[name=value]').inputValue() === 'unsent');
 
   await page.getByRole('button', {name: 'Live'}).click();

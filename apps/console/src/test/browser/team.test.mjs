@@ -1,8 +1,9 @@
 // The page of a team, and the previews of an owner's actions, on a broker with logins and ACLs.
 
+import fs from 'node:fs';
 import {logIn, secureBroker} from './logins.mjs';
 
-export default async function ({page, startBroker, until, capture}) {
+export default async function ({page, startBroker, check, until, capture}) {
   const {broker, as} = await secureBroker(startBroker, 'team', ['web-ops', 'etl']);
   const shows = (what, text, within = page) => until(what, () => within.getByText(text).first().isVisible());
   const dialog = page.locator('dialog');
@@ -15,6 +16,11 @@ export default async function ({page, startBroker, until, capture}) {
 
   await logIn(page, broker.url + '/#/topics', 'web-ops');
   await shows('the topic list says that groups are hidden', 'Groups that you may not describe are hidden');
+  await page.getByRole('button', {name: 'Create a topic'}).click();
+  await page.keyboard.type('w');
+  await shows('the preview names a missing permission', 'requires CREATE on topic w', dialog.locator('.preview'));
+  check('a name that is being typed is not denied', !fs.readFileSync(broker.directory + '.log', 'utf8').includes('LITERAL:w '));
+  await page.keyboard.press('Escape');
   await page.locator('#to-team').click();
   await shows('the page has the limits', /of 1\.0 GB/);
   await shows('the page lists the members', 'owner', page.locator('#team-members'));

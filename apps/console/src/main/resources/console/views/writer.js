@@ -112,12 +112,13 @@ export function writer(topic, done) {
     refresh();
   }
 
-  /** Enter in the key would write a record whose value has not been typed yet. */
+  /** Enter in a field would write a record that is not finished, so it moves to the next text, or to the button. */
   function advance(event) {
-    if (event.key === 'Enter' && event.target === key && !event.isComposing && !value.disabled && !value.value) {
-      event.preventDefault();
-      value.focus();
-    }
+    if (event.key !== 'Enter' || event.target.localName !== 'input' || event.isComposing) return;
+    event.preventDefault();
+    [...form.querySelectorAll('input:not([type]), textarea:enabled, button.main')]
+      .find(it => event.target.compareDocumentPosition(it) & Node.DOCUMENT_POSITION_FOLLOWING)
+      ?.focus();
   }
 
   function refresh() {

@@ -88,6 +88,9 @@ final class TopicPreview {
 
   /** An empty topic would hide an accidental deletion until the restore window has ended. */
   void create(int change, ProposedChange.CreateTopic creation) {
+    if (!scenario.sender.mayOnCluster(AclOperation.CREATE)) {
+      scenario.require(change, Item.onTopic(AclOperation.CREATE, creation.topic()));
+    }
     ClusterImage image = scenario.before;
     if (restorable == null) {
       restorable =
