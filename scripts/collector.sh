@@ -8,9 +8,9 @@
 # shellcheck disable=SC2034 # the caller reads COMPILER
 select_compiler() {
   COMPILER=
-  case "${1:-}" in
-    perf) COMPILER=-XX:TieredStopAtLevel=4 ;;
-    consume | produce)
+  case "${1:-} ${2:-}" in
+    'perf '*) COMPILER=-XX:TieredStopAtLevel=4 ;;
+    'consume '* | 'produce '* | 'schema scan')
       for compiler_argument in "$@"; do
         case "$compiler_argument" in -m | --message | --tombstone | -n | --max | --last) return 0 ;; esac
       done
