@@ -73,6 +73,7 @@ export default async function ({page, broker, check, until, capture, doubleClick
   await doubleClick(write, isIdle);
   await sent('a double click writes one record', 1);
   await writer.locator('[name=key]').fill('k');
+  await write.focus();
   await page.keyboard.down('Enter');
   await isIdle();
   await page.keyboard.press('Shift'); // excludes the rule for double clicks
@@ -82,7 +83,7 @@ export default async function ({page, broker, check, until, capture, doubleClick
   const release = await hold('**/api/messages');
   await write.click();
   await writer.locator('[name=key]').fill('other');
-  await page.keyboard.press('Enter');
+  await write.press('Enter');
   release();
   await isIdle();
   await sent('a form is not submitted while its action runs', 1);
