@@ -76,6 +76,8 @@ class ShelfPropertiesTest {
         acknowledgeHeld(_ -> ACCEPT);
       }
       queue.failOver();
+      queue.core.window().onLogStart(logStart);
+      assertThat(queue.core.summary().dead()).isEqualTo(dead.size());
       assertThat(
               queue.core.remedies().dead(0, Integer.MAX_VALUE).stream()
                   .map(RecordRemedies.Entry::offset))
