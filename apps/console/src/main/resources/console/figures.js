@@ -48,7 +48,7 @@ export const bytes = n => figure(n, size);
 /** Returns a note for each reason why the counts of a list are partial. */
 export const omissions = (...counts) =>
   [...new Set(counts.filter(isPartial).map(n => n.reason))].map(reason =>
-    h('p', {class: 'soft omission'}, t('omits_' + reason)),
+    h('p', {class: 'soft'}, t('omits_' + reason)),
   );
 
 const whole = n => Math.round(n).toLocaleString();

@@ -94,7 +94,7 @@ function stateOf(b, {quorum}) {
     'span',
     {class: 'tags'},
     !b.live ? tag('gone', 'bad') : b.disk ? tag('br_online') : tag('unreachable', 'warn'),
-    modeOf(b, b.drain?.leads ?? b.leads),
+    modeOf(b, b.leads),
     b.live && quorum?.leader === b.id && tag('controller', 'quiet'),
   );
 }

@@ -91,17 +91,9 @@ class MoveProgressTest extends BalancedCluster {
 
   @Test
   void pausedCopiesAreReportedAndHaveNoEstimate() {
-    create("t", 4);
-    bytes = _ -> 100 * GB;
-    reportSizes();
-    completesCopies = false;
-    join(4);
-    advanceTime(1_000);
-    assertThat(describeBalance().outlook().problem(Kind.COPIES_PAUSED)).isEmpty();
-    advanceTime(10_000);
-    bytes = _ -> 50 * GB;
-    partitions().forEach(it -> reportLoad(it, node(4)));
+    copyHalfOfTwoPartitions();
     assertThat(remaining().timeMs()).isPresent();
+    assertThat(describeBalance().outlook().problem(Kind.COPIES_PAUSED)).isEmpty();
 
     change(ConfigResource.ALL_BROKERS, BalanceKeys.COPY_RATE.key(), Command.Change.SET, "0");
 
@@ -109,8 +101,7 @@ class MoveProgressTest extends BalancedCluster {
     assertThat(describeBalance().outlook().problem(Kind.COPIES_PAUSED)).isPresent();
   }
 
-  @Test
-  void timeFollowsTheBytesOfUnfinishedCopiesAndEndsWithThem() {
+  private void copyHalfOfTwoPartitions() {
     create("t", 4);
     bytes = _ -> 100 * GB;
     reportSizes();
@@ -124,6 +115,11 @@ class MoveProgressTest extends BalancedCluster {
     for (PartitionImage partition : partitions()) {
       reportLoad(partition, node(4));
     }
+  }
+
+  @Test
+  void timeFollowsTheBytesOfUnfinishedCopiesAndEndsWithThem() {
+    copyHalfOfTwoPartitions();
 
     assertThat(remaining().bytes()).as("two copies are half done").contains(200 * GB);
     assertThat(remaining().timeMs().orElseThrow()).isBetween(20_000L, 21_000L);
