@@ -1,5 +1,6 @@
 package io.dure.config;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.GeneratedPage;
@@ -32,6 +33,11 @@ class ConfigurationPageTest {
       for all brokers, or at startup, in this order. `min.insync.replicas` and `durability` cannot be changed for one broker.
       At startup, brokers also accept `log.retention.minutes`, `log.retention.hours` and `log.roll.hours`.
 
+      """;
+  private static final String TUNING =
+      """
+      These settings tune components of Kafka that Dure does not have. They can be changed at runtime, and have no effect:
+      %s.
       """;
   private static final String KAFKA_FILES =
       """
@@ -101,11 +107,15 @@ class ConfigurationPageTest {
     for (Section section : Settings.SECTIONS) {
       Scope scope = section.settings().getLast().scope();
       page.append("\n## %s\n\n%s".formatted(section.title(), introduction(scope)));
+      if (section.equals(TuningKeys.KEYS)) {
+        page.append(TUNING.formatted(names(section.settings())));
+        continue;
+      }
       page.append("| Setting | Default | Values | Description |\n|---|---|---|---|\n");
-      List<String> registryTls = new ArrayList<>();
+      List<Setting<?>> registryTls = new ArrayList<>();
       for (Setting<?> setting : section.settings()) {
         if (setting.key().startsWith("schema.registry.ssl.")) {
-          registryTls.add("`" + setting.key() + "`");
+          registryTls.add(setting);
         } else if (!setting.is(Trait.INTERNAL) && !Settings.TOPIC_DEFAULTS.contains(setting)) {
           page.append(
               "| `%s` | %s | %s | %s%s |\n"
@@ -119,11 +129,15 @@ class ConfigurationPageTest {
       }
       if (!registryTls.isEmpty()) {
         page.append("\nKafka's client settings for TLS apply to the registry as ")
-            .append(String.join(",\n", registryTls))
+            .append(names(registryTls))
             .append(".\n");
       }
     }
     return page.append(KAFKA_FILES).toString();
+  }
+
+  private static String names(List<Setting<?>> settings) {
+    return settings.stream().map(it -> "`" + it.key() + "`").collect(joining(",\n"));
   }
 
   private static String introduction(Scope scope) {

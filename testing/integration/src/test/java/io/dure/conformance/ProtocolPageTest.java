@@ -62,7 +62,7 @@ class ProtocolPageTest {
       The `dure` command and the console use [an additional API](../design/api.md#the-admin-api) for operations that Kafka does
       not have. Join tokens and CAs exist only in a cluster created with `--secure`.
 
-      | Request | Required permissions | Effect |
+      | Requests | Required permissions | Effect |
       |---|---|---|
       %s
       """;
@@ -81,9 +81,9 @@ class ProtocolPageTest {
             .map(api -> "* %s (%d)".formatted(api.name, api.id))
             .collect(joining("\n"));
     return TEMPLATE.formatted(
-        PermissionsTable.rows(true, name -> nameAndVersions(apis.get(name))),
+        PermissionsTable.kafkaRows(name -> nameAndVersions(apis.get(name))),
         unsupported,
-        PermissionsTable.rows(false, name -> name));
+        PermissionsTable.adminRows());
   }
 
   private static String nameAndVersions(ApiKeys api) {

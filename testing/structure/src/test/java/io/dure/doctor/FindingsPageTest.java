@@ -19,13 +19,22 @@ class FindingsPageTest {
       """
       # Findings and alerts
 
-      `./dev docs` generates this page from the texts of `./dure doctor` and from [alerts.yml](../monitoring/alerts.yml). Each entry has
-      the message, its remedy and a link to the procedure. A word in *italics* stands for a value.
+      `./dev docs` generates this page from the texts of `./dure doctor` and from [alerts.yml](../monitoring/alerts.yml). Each finding has
+      its message, its remedy and a link to the procedure. Many also give the cause when they appear. A word in *italics* stands for a value.
 
       A finding is *critical* if a part of the cluster does not work, a *warning* if the cluster is degraded or at risk, and otherwise
       *info*. The console's Health view shows the same findings. The codes of mirrors are [on their own page](mirror.md#promotion).
 
       ## Findings
+      """;
+
+  private static final String ALERTS =
+      """
+
+      ## Alerts
+
+      Each name links to the procedure. A firing alert also has the first steps, in its annotation `what_to_do`.
+
       """;
 
   private final StringBuilder page = new StringBuilder(INTRODUCTION);
@@ -41,22 +50,21 @@ class FindingsPageTest {
           Stream.of(Finding.of(code, Finding.Severity.LOW, "onDisk", "1"), finding)
               .map(FindingTexts.ENGLISH::remedy)
               .distinct()
-              .map(it ->
-                  it.replaceFirst("^\\{(detail|why|problem)}", "The finding gives the cause."))
+              .map(it -> it.replaceFirst("^\\{(detail|why|problem)} *", ""))
               .collect(Collectors.joining("\n\nFor the object store: ")),
           Procedures.of(code));
     }
-    page.append("\n## Alerts\n");
+    page.append(ALERTS);
     String rules = Files.readString(Repository.file("docs/monitoring/alerts.yml"));
     for (String rule : Stream.of(rules.split("(?=- alert: )")).skip(1).sorted().toList()) {
-      entry(
-          field(rule, "alert"),
-          "%s: %s."
+      assertThat(field(rule, "what_to_do")).isNotBlank();
+      page.append(
+          "* [%s](%s) (%s): %s.\n"
               .formatted(
-                  rule.contains("severity: critical") ? "Critical" : "Warning",
-                  field(rule, "summary")),
-          field(rule, "what_to_do"),
-          field(rule, "procedure"));
+                  field(rule, "alert"),
+                  link(field(rule, "procedure")),
+                  rule.contains("severity: critical") ? "critical" : "warning",
+                  markdown(field(rule, "summary"))));
     }
 
     GeneratedPage.check("docs/reference/findings.md", page.toString());
@@ -70,9 +78,16 @@ class FindingsPageTest {
 
   private void entry(String name, String message, String remedy, String procedure) {
     page.append(
-        "\n### %s\n\n> %s\n\n%s ([Procedure](%s))\n"
+        "\n### %s\n\n> %s\n\n%s([Procedure](%s))\n"
             .formatted(
-                name, markdown(message), markdown(remedy), procedure.replace("docs/", "../")));
+                name,
+                markdown(message),
+                remedy.isEmpty() ? "" : markdown(remedy) + " ",
+                link(procedure)));
+  }
+
+  private static String link(String procedure) {
+    return procedure.replace("docs/", "../");
   }
 
   private static String markdown(String template) {

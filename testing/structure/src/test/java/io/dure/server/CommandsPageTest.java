@@ -87,9 +87,9 @@ class CommandsPageTest {
       page.append("```text\n").append(OWN_HELP.get(name)).append("```\n");
       return;
     }
-    page.append(
-        "`%s`\n\n%s\n".formatted(help.synopsis(), GeneratedPage.escape(help.description())));
-    if (isRunnable(help) && !help.examples().equals(List.of("./dure " + name))) {
+    page.append(isRunnable(help) ? "`%s`\n\n".formatted(help.synopsis()) : "");
+    page.append(GeneratedPage.escape(help.description())).append("\n");
+    if (isRunnable(help) && !onlyRepeatsSynopsis(help.examples(), name)) {
       page.append("\n```sh\n").append(String.join("\n", help.examples())).append("\n```\n");
     }
     table(entries(help).filter(it -> !inParent.contains(it)).toList());
@@ -109,11 +109,16 @@ class CommandsPageTest {
     help.subcommands().forEach(it -> section("###", it, shared));
   }
 
+  /** Returns whether the only example is the command with at most one argument. */
+  private static boolean onlyRepeatsSynopsis(List<String> examples, String name) {
+    return String.join("\n", examples).matches("\\./dure " + name + "( \\w[\\w-]*)?");
+  }
+
   /** Returns the arguments and options, except those that the top of the page describes. */
   private Stream<Entry> entries(CommandHelp help) {
     return Stream.of(help.arguments(), help.options(), help.connectionOptions())
         .flatMap(List::stream)
-        .filter(it -> !connection.contains(it) && !isUsualOutput(it));
+        .filter(it -> !connection.contains(it) && !isUsualOutput(it) && !isObviousArgument(it));
   }
 
   /** Returns the entries that several commands have: for each name, the most frequent one. */
@@ -152,8 +157,20 @@ class CommandsPageTest {
     return entry.name().equals("-o, --output FORMAT") && USUAL_OUTPUT.contains(entry.description());
   }
 
+  /** A description such as "Topics to create." adds nothing to that of its command. */
+  private static boolean isObviousArgument(Entry entry) {
+    return !entry.name().startsWith("-")
+        && entry.description().matches("\\w+ (name|to \\w+)\\.|The \\w+\\.");
+  }
+
   private void table(List<Entry> entries) {
-    page.append(entries.isEmpty() ? "" : "\n| Argument or option | Description |\n|---|---|\n");
+    if (entries.isEmpty()) {
+      return;
+    }
+    boolean hasArgument = entries.stream().anyMatch(it -> !it.name().startsWith("-"));
+    page.append(
+        "\n| %s | Description |\n|---|---|\n"
+            .formatted(hasArgument ? "Argument or option" : "Option"));
     for (Entry each : entries) {
       page.append(
           "| `%s` | %s |\n"
