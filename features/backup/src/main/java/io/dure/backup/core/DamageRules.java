@@ -25,10 +25,12 @@ public final class DamageRules {
 
   /**
    * Returns the earliest chunk that a restore point names in the gap's series, unless that ends
-   * within the gap or before it. Later points can use every chunk that its reader can.
+   * within the gap or before it. Later points can use every chunk that its reader can. A span that
+   * ends before the gap does not count, because a copy of it may omit its named chunk.
    */
   public static Optional<Chunk> namedAfter(PointNeeds oldest, Gap gap) {
     return oldest.spansOf(gap.partition()).stream()
+        .filter(it -> it.end() > gap.from())
         .map(Span::last)
         .filter(it -> it.series().equals(gap.series()))
         .min(Comparator.comparingLong(Chunk::end))
