@@ -96,7 +96,7 @@ final class ClusterPermissions {
   }
 
   private static ApiMessage reassignment() {
-    var partition = new ReassignablePartition().setReplicas(List.of(1, 2));
+    var partition = new ReassignablePartition().setReplicas(List.of(2));
     return new AlterPartitionReassignmentsRequestData()
         .setTopics(
             List.of(new ReassignableTopic().setName(TOPIC).setPartitions(List.of(partition))));

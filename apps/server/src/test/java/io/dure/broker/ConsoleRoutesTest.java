@@ -385,17 +385,29 @@ class ConsoleRoutesTest {
       List<Object> before = scene.state();
       scene.assertOffered(sample, false);
 
-      assertThat(scene.send(sample.request()))
-          .startsWith("403")
-          .containsPattern(
-              "ann does not have the %1$s permission.*dure acl add ann |hidden without %1$s"
-                  .formatted(missing.operation()));
+      String response = scene.send(sample.request());
 
       assertThat(scene.state()).isEqualTo(before);
-      assertThat(scene.console.broker.handlers.accessLog().denials())
-          .singleElement()
-          .asString()
-          .contains("User:ann", "10.0.0.9", missing.name());
+      var denials = assertThat(scene.console.broker.handlers.accessLog().denials());
+      // The first two routes omit what the user may not see, which is no denial.
+      switch (sample.route()) {
+        case "GET team" -> {
+          assertThat(response).startsWith("404").contains("no such team that you may see");
+          denials.isEmpty();
+        }
+        case "GET topic/loss" -> {
+          assertThat(response).startsWith("403").contains("hidden without " + missing.operation());
+          denials.isEmpty();
+        }
+        default -> {
+          assertThat(response)
+              .startsWith("403")
+              .containsPattern(
+                  "ann does not have the %s permission.*dure acl add ann "
+                      .formatted(missing.operation()));
+          denials.singleElement().asString().contains("User:ann", "10.0.0.9", missing.name());
+        }
+      }
     }
   }
 

@@ -3,6 +3,7 @@ package io.dure.cli.help;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.cli.DureCommand;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,8 +48,17 @@ class HelpScreenTest {
       }
       help.examples().stream()
           .filter(line -> !line.startsWith("#"))
-          .map(line -> line.replaceAll(".*\\./dure | > .*|[')]", "").split(" ", -1))
+          .map(line -> arguments(line.replaceAll(".*\\./dure | > .*|\\)", "")))
           .forEach(parser::parseArgs);
     }
+  }
+
+  /** Splits a command line at the spaces outside single quotes. */
+  private static String[] arguments(String line) {
+    return Pattern.compile("(?:'[^']*'|\\S)+")
+        .matcher(line)
+        .results()
+        .map(it -> it.group().replace("'", ""))
+        .toArray(String[]::new);
   }
 }

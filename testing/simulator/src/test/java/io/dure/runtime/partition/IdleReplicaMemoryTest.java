@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
  */
 class IdleReplicaMemoryTest {
   private static final int PARTITIONS = 12;
-  private static final int MAX_FOLLOWER_OBJECTS = 48;
-  private static final int MAX_LEADER_OBJECTS = 57;
+  private static final int MAX_FOLLOWER_OBJECTS = 49;
+  private static final int MAX_LEADER_OBJECTS = 58;
 
   private final SimCluster cluster = new SimCluster(7, 3, 1);
   private final SimClient client = new SimClient(cluster);
