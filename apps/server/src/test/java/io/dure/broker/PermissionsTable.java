@@ -45,7 +45,9 @@ public final class PermissionsTable {
         .collect(Collectors.joining("\n"));
   }
 
-  /** Returns the rows of the admin requests. Those with the same permissions and effect share one. */
+  /**
+   * Returns the rows of the admin requests. Those with the same permissions and effect share one.
+   */
   public static String adminRows() {
     Map<String, String> names = new LinkedHashMap<>();
     operations(false).forEach(it -> names.merge(lastCells(it), it.name(), (a, b) -> a + ", " + b));

@@ -61,9 +61,6 @@ class ConfigurationPageTest {
       | `java.security.auth.login.config`, also as a system property | Its `LISTENER.KafkaServer` or `KafkaServer` section applies to mechanisms without `sasl.jaas.config`. |
       | A size, count or interval out of range | The nearest valid value is used, with a warning. Invalid IDs, partition counts and replication factors are rejected. |
       | Policies, and TLS, SASL or ACL settings that would have no effect | Rejected. |
-
-      Earlier releases ignored `broker.id` and `log.dir`. A single broker keeps ID 1 of its directory, with a warning; a cluster member
-      does not start until `broker.id` matches. If only the default directory has data, move the data or select a directory with `--data`.
       """;
 
   @Test

@@ -10,6 +10,7 @@ import io.dure.cli.help.CommandHelp.Entry;
 import io.dure.server.config.Arguments;
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,9 @@ class CommandsPageTest {
       new CommandHelp(dure.getSubcommands().get("status").getCommandSpec()).connectionOptions();
   private final StringBuilder page = new StringBuilder(INTRODUCTION);
 
+  /** The anchor of the section that describes each option. */
+  private final Map<Entry, String> sectionOf = new HashMap<>();
+
   @Test
   void pageMatchesTheHelp() throws IOException {
     List<CommandHelp> commands = new CommandHelp(dure.getCommandSpec()).subcommands();
@@ -60,7 +64,7 @@ class CommandsPageTest {
     links.forEach((task, names) -> page.append("| %s | %s |\n".formatted(task, names)));
     page.append(
         "\n## Connection options\n\nEvery command that connects to a cluster accepts these.\n");
-    table(connection);
+    table("connection-options", "", connection);
     page.append(
         """
 
@@ -70,6 +74,13 @@ class CommandsPageTest {
         %s.
         """
             .formatted(withoutOutput(commands).collect(joining(", "))));
+    page.append("\n## Confirmation\n\nThe commands below say whether they accept these.\n");
+    table(
+        "confirmation",
+        "",
+        sharedEntries(commands.stream().flatMap(it -> it.subcommands().stream()).toList()).stream()
+            .filter(it -> Set.of("--dry-run", "--yes").contains(it.name()))
+            .toList());
     commands.forEach(it -> section("##", it, List.of()));
 
     GeneratedPage.check("docs/reference/commands.md", page.toString());
@@ -87,25 +98,25 @@ class CommandsPageTest {
       page.append("```text\n").append(OWN_HELP.get(name)).append("```\n");
       return;
     }
-    page.append(isRunnable(help) ? "`%s`\n\n".formatted(help.synopsis()) : "");
+    String synopsis = help.synopsis().replace(" [OPTIONS]", "");
+    page.append(isRunnable(help) && !synopsis.endsWith(name) ? "`" + synopsis + "`\n\n" : "");
     page.append(GeneratedPage.escape(help.description())).append("\n");
     if (isRunnable(help) && !onlyRepeatsSynopsis(help.examples(), name)) {
       page.append("\n```sh\n").append(String.join("\n", help.examples())).append("\n```\n");
     }
-    table(entries(help).filter(it -> !inParent.contains(it)).toList());
-    String inherited =
+    String references =
         entries(help)
-            .filter(it -> inParent.contains(it) && it.name().startsWith("-"))
-            .map(it -> "`" + it.name().replaceFirst("^(-\\w, )?(\\S+).*", "$2") + "`")
+            .filter(sectionOf::containsKey)
+            .map(it ->
+                "[`%s`](#%s)"
+                    .formatted(
+                        it.name().replaceFirst("^(-\\w, )?(\\S+).*", "$2"), sectionOf.get(it)))
             .collect(joining(", "));
-    if (!inherited.isEmpty()) {
-      String parent = name.substring(0, name.lastIndexOf(' '));
-      page.append("\n[Shared options](#%s): %s.\n".formatted(parent.replace(' ', '-'), inherited));
-    }
+    table(name, "", entries(help).filter(it -> !inParent.contains(it)).toList());
+    page.append(references.isEmpty() ? "" : "\nShared options: " + references + ".\n");
 
     List<Entry> shared = sharedEntries(help.subcommands());
-    page.append(shared.isEmpty() ? "" : "\nSeveral of its commands share these:\n");
-    table(shared);
+    table(name, "Shared ", shared);
     help.subcommands().forEach(it -> section("###", it, shared));
   }
 
@@ -163,15 +174,20 @@ class CommandsPageTest {
         && entry.description().matches("\\w+ (name|to \\w+)\\.|The \\w+\\.");
   }
 
-  private void table(List<Entry> entries) {
+  /** Appends a table of those entries that the page has not described yet. */
+  private void table(String section, String qualifier, List<Entry> candidates) {
+    List<Entry> entries = candidates.stream().filter(it -> !sectionOf.containsKey(it)).toList();
     if (entries.isEmpty()) {
       return;
     }
     boolean hasArgument = entries.stream().anyMatch(it -> !it.name().startsWith("-"));
+    String title = qualifier + (hasArgument ? "argument or option" : "option");
     page.append(
-        "\n| %s | Description |\n|---|---|\n"
-            .formatted(hasArgument ? "Argument or option" : "Option"));
+        "\n| %S%s | Description |\n|---|---|\n".formatted(title.charAt(0), title.substring(1)));
     for (Entry each : entries) {
+      if (each.name().startsWith("-")) {
+        sectionOf.put(each, section.replace(' ', '-'));
+      }
       page.append(
           "| `%s` | %s |\n"
               .formatted(

@@ -41,6 +41,7 @@ class MetricsReferenceTest {
       # Metrics
 
       `./dev docs` generates this page from `/metrics`. [Monitoring](../operate/monitoring.md) says which metrics to watch.
+      A metric is a counter if its name ends with `_total`, and otherwise a gauge, unless it is marked as a histogram.
 
       The number of time series does not depend on the number of partitions. A broker reports up to 200 topics, groups, share groups, users,
       kinds of software and throttled clients, whose names are visible to every user that may read `/metrics`. Histograms have 15 buckets. The series of a team's group also have the label `team`. Unknown values are
@@ -134,7 +135,7 @@ class MetricsReferenceTest {
     var page = new StringBuilder(INTRODUCTION);
     for (Section section : SECTIONS) {
       page.append("\n## %s\n\n%s\n\n".formatted(section.title(), section.note()));
-      page.append("| Metric | Type | Description |\n|---|---|---|\n");
+      page.append("| Metric | Description |\n|---|---|\n");
       families.stream()
           .filter(it -> sectionOf(it.group(1)).equals(section))
           .forEach(it -> page.append(row(it)));
@@ -170,8 +171,11 @@ class MetricsReferenceTest {
   private static String row(MatchResult family) {
     var labels = new StringJoiner(",", "{", "}").setEmptyValue("");
     LABEL.matcher(family.group(4)).results().forEach(it -> labels.add(it.group(1)));
-    return "| `%s%s` | %s | %s |\n"
-        .formatted(family.group(1), labels, family.group(3), family.group(2));
+    String name = family.group(1);
+    String type = family.group(3);
+    assertThat(type).as(name).isIn(name.endsWith("_total") ? "counter" : "gauge", "histogram");
+    return "| `%s%s`%s | %s |\n"
+        .formatted(name, labels, type.equals("histogram") ? " (histogram)" : "", family.group(2));
   }
 
   private static Set<String> namesInSources() throws IOException {
