@@ -54,6 +54,7 @@ final class InterfaceSamples {
           "topic consumers orders");
       clients(dure, client);
       schemas(dure);
+      validation(dure, client);
       groups(dure, cluster, client);
       queues(dure, cluster);
       dure.sample(
@@ -115,6 +116,25 @@ final class InterfaceSamples {
         "schema show orders",
         "schema register unused " + size,
         "schema delete unused --permanent --yes");
+  }
+
+  private static void validation(InterfaceRecorder dure, BackupClient client) throws Exception {
+    Path sale =
+        Files.writeString(
+            dure.directory().resolve("sale.avsc"),
+            """
+            {"type": "record", "name": "Sale", "fields": [{"name": "total", "type": ["int", "long"]}]}
+            """);
+    dure.sample(
+        "topic create sales -p 1 -c schema.validation=warn",
+        "schema register sales " + sale,
+        "produce sales -m {\"total\":{\"long\":1}}");
+    try (var producer = client.producer(Map.of("client.id", "careless"))) {
+      producer.send(new ProducerRecord<>("sales", "no schema")).get();
+      dure.sampleWhen("sales", "client describe --client-id careless");
+    }
+    dure.sampleWhen("sales", "schema scan sales");
+    dure.sample("consume sales --to-end", "topic delete sales --dry-run");
   }
 
   private static void groups(InterfaceRecorder dure, ClusterFork cluster, BackupClient client)
@@ -340,6 +360,11 @@ final class InterfaceSamples {
           "team remove web ann",
           "acl check ann write topic orders",
           "acl remove ann --write orders");
+      dure.sample(
+          "team create logs",
+          "topic create logs.app",
+          "user create logs-agent --team logs --role writer --no-files",
+          "group reset logs.readers --topic logs.app --to 0 --create");
       String password = dure.sample("user password ann --no-files").at("/client/password").asText();
       try (HttpClient http = HttpClient.newHttpClient()) {
         String console = cluster.broker(1).console().split(" ", 2)[0];
@@ -347,13 +372,13 @@ final class InterfaceSamples {
             BackupClient.eventually()
                 .until(
                     () -> dure.route(http, console, "GET", "/metrics", ""),
-                    it -> it.contains("\ndure_team_stored_bytes")));
+                    it -> it.contains("\ndure_team_stored_bytes") && it.contains("logs.readers")));
         dure.route(http, console, "GET", "/health/live", "");
         dure.route(http, console, "GET", "/health/ready", "");
         dure.route(http, console, "POST", "/api/login", "user=ann&password=" + password);
         dure.route(http, console, "POST", "/api/logout", "");
       }
-      dure.sample("team delete web", "user delete ann", "audit");
+      dure.sample("team delete logs --purge --yes", "team delete web", "user delete ann", "audit");
       JsonNode names = dure.sample("ca show", "ca add").at("/nodes/0/trusts");
       dure.sample(
           "ca trust",

@@ -136,6 +136,9 @@ public class ReleasedDataIT {
       if (level >= 4) {
         TeamSampleData.check(address);
       }
+      if (level >= 5) {
+        ValidatedSampleData.check(address);
+      }
       TieredSampleData.check(address);
       assertThat(broker.stop()).isZero();
       assertThat(directory.resolve("data.log")).content().doesNotContain("corrupt");

@@ -3,12 +3,12 @@ package io.dure.it.release;
 import static io.dure.it.fixture.TieredTopics.RECORDS;
 import static io.dure.it.fixture.TieredTopics.REMOTE;
 import static io.dure.it.fixture.TieredTopics.rows;
+import static io.dure.it.release.SampleData.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.it.fixture.BackupClient;
 import io.dure.it.fixture.BackupDirectory;
 import io.dure.it.fixture.DureProcess;
-import io.dure.it.fixture.SecureFork;
 import io.dure.it.fixture.ShareQueue;
 import io.dure.it.fixture.TieredTopics;
 import java.nio.file.Files;
@@ -154,9 +154,5 @@ final class RestoredSampleData {
       run(bootstrap, "backup restore --topic quiet --as merged --yes");
       assertThat(client.read("merged").get(0)).isEqualTo(rows(0, SMALL_CHUNKS));
     }
-  }
-
-  private static String run(String bootstrap, String line) throws Exception {
-    return SecureFork.assertSuccess(DureProcess.run(bootstrap, "", line.split(" ", -1))).out();
   }
 }

@@ -2,6 +2,8 @@ package io.dure.it.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.it.fixture.DureProcess;
+import io.dure.it.fixture.SecureFork;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -67,6 +69,7 @@ final class SampleData {
       TieredSampleData.store(address);
       MeasuredSampleData.store(address);
       TeamSampleData.store(address);
+      ValidatedSampleData.store(address, sourceAddress);
       RestoredSampleData.store(address, sourceAddress);
       NewerSampleData.store(address);
     } finally {
@@ -74,6 +77,11 @@ final class SampleData {
       source.destroyForcibly().waitFor();
     }
     archive(directory, args[2], "data", "store");
+  }
+
+  /** Runs a command whose arguments have no spaces, and returns its output. */
+  static String run(String bootstrap, String line) throws Exception {
+    return SecureFork.assertSuccess(DureProcess.run(bootstrap, "", line.split(" ", -1))).out();
   }
 
   static void archive(Path directory, String archive, String... names) throws Exception {

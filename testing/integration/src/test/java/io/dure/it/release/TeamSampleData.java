@@ -1,5 +1,6 @@
 package io.dure.it.release;
 
+import static io.dure.it.release.SampleData.run;
 import static io.dure.security.ScramMechanism.SHA_256;
 import static org.apache.kafka.clients.admin.ScramMechanism.SCRAM_SHA_256;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,8 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.cli.client.DureAdmin;
 import io.dure.client.ScramKeys;
 import io.dure.it.fixture.BackupClient;
-import io.dure.it.fixture.DureProcess;
-import io.dure.it.fixture.SecureFork;
 import io.dure.metadata.password.PasswordChange;
 import io.dure.rpc.PasswordAdminRequest.ChangePassword;
 import io.dure.rpc.PasswordAdminRequest.DescribePassword;
@@ -125,9 +124,5 @@ final class TeamSampleData {
     file.toFile().deleteOnExit();
     return Files.writeString(
         file, "{\"type\": \"enum\", \"name\": \"Size\", \"symbols\": [%s]}".formatted(symbols));
-  }
-
-  private static String run(String bootstrap, String line) throws Exception {
-    return SecureFork.assertSuccess(DureProcess.run(bootstrap, "", line.split(" ", -1))).out();
   }
 }
