@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -144,18 +143,20 @@ final class Offboarding {
     }
   }
 
-  /** Returns the names of what is erased or kept, by kind. */
-  Map<String, List<String>> contents() {
-    Map<String, List<String>> contents = new LinkedHashMap<>();
-    contents.put("topics", topics.stream().map(TopicListing::name).toList());
-    contents.put(
-        "deleted topics", deletedTopics.stream().map(ListDeletedTopics.Topic::name).toList());
-    contents.put("groups", groups);
-    contents.put("subjects", subjects);
-    contents.put("users", users.stream().map(UserRemoval.User::name).toList());
-    contents.put("other ACLs", acls.stream().map(AclText::describe).toList());
-    contents.put("users that remain", keptUsers);
-    return contents;
+  /** The resources of one kind, with the field that lists them in JSON and their label in text. */
+  record Kind(String field, String label, List<String> names) {}
+
+  /** Returns what is erased or kept. */
+  List<Kind> contents() {
+    List<String> deleted = deletedTopics.stream().map(ListDeletedTopics.Topic::name).toList();
+    return List.of(
+        new Kind("topics", "topics", topics.stream().map(TopicListing::name).toList()),
+        new Kind("deletedTopics", "deleted topics", deleted),
+        new Kind("groups", "groups", groups),
+        new Kind("subjects", "subjects", subjects),
+        new Kind("users", "users", users.stream().map(UserRemoval.User::name).toList()),
+        new Kind("otherAcls", "other ACLs", acls.stream().map(AclText::describe).toList()),
+        new Kind("remainingUsers", "users that remain", keptUsers));
   }
 
   List<ProposedChange> changes() {

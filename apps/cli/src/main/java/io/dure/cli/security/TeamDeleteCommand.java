@@ -17,6 +17,7 @@ import io.dure.rpc.Consequence;
 import io.dure.rpc.ProposedChange;
 import io.dure.rpc.TeamReport;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,12 +61,14 @@ final class TeamDeleteCommand implements Callable<Integer> {
     try (Admin admin = cluster.connection().majorityAdmin()) {
       Optional<Offboarding> offboarding =
           purges ? Optional.of(new Offboarding(cluster, admin, report)) : Optional.empty();
-      Map<String, List<String>> contents = offboarding.map(Offboarding::contents).orElse(Map.of());
-      contents.forEach((kind, names) -> {
-        if (!names.isEmpty()) {
-          TerminalOutput.standardError().line(kind + ": " + String.join(", ", names));
+      Map<String, List<String>> contents = new LinkedHashMap<>();
+      for (Offboarding.Kind kind : offboarding.map(Offboarding::contents).orElse(List.of())) {
+        contents.put(kind.field(), kind.names());
+        if (!kind.names().isEmpty()) {
+          TerminalOutput.standardError()
+              .line(kind.label() + ": " + String.join(", ", kind.names()));
         }
-      });
+      }
       List<String> warnings = SettingWarnings.print(warnings(offboarding));
       if (isDryRun) {
         cluster

@@ -183,6 +183,8 @@ class TeamLifeIT {
             "subjects: pay.events-value",
             "users: pay-ops",
             "shop-ops may read topic pay.events");
+    assertThat(succeed("admin", "team delete pay --purge --dry-run -o json"))
+        .contains("\"deletedTopics\":[\"pay.old\"]", "\"otherAcls\":[\"", "\"remainingUsers\":[]");
     assertThat(reject("admin", "team delete pay --purge")).contains("--yes");
 
     succeed("admin", "team delete pay --purge --yes");
