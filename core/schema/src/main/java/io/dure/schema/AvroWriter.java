@@ -196,10 +196,11 @@ final class AvroWriter {
   /** Returns whether a scalar is neither taken for Base64 or NaN, nor shown in another notation. */
   private boolean isLiteral(Fit fit, JsonNode json) throws IOException, DecodingException {
     Schema.Type kind = fit.type().getType();
-    if (kind == Schema.Type.BYTES
-        || kind == Schema.Type.FIXED
-        || kind == Schema.Type.FLOAT
-        || kind == Schema.Type.DOUBLE) {
+    boolean isReal = kind == Schema.Type.FLOAT || kind == Schema.Type.DOUBLE;
+    if (WrittenNumber.isNegativeZero(json)) {
+      return isReal; // the other types have only one zero
+    }
+    if (isReal || kind == Schema.Type.BYTES || kind == Schema.Type.FIXED) {
       return json.isNumber();
     }
     if (fit.type().getLogicalType() == null) {

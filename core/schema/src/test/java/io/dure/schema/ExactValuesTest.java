@@ -55,6 +55,8 @@ class ExactValuesTest {
           ['bytes','string']       | 'Anna'              | 0202
           [{'type':'int','logicalType':'date'},'long'] | 5 | 0202
           'double'                 | -0.0                | 0200
+          ['long','double']        | -0.0                | 0202
+          [{'type':'bytes',DECIMAL},'float'] | -0.0      | 0202
           'float'                  | 0.1                 | 02cd
           optional float           | -0.0                | 0801
           """)

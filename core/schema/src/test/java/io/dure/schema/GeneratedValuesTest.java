@@ -12,6 +12,7 @@ import io.dure.schema.rules.GeneratedJson;
 import io.dure.sim.Seeds;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -47,7 +48,9 @@ class GeneratedValuesTest {
         }
         accepted++;
         String shown = converter.decode(stored);
-        assertThat(leaves(shown)).as(context).isEqualTo(leaves(given));
+        assertThat(withTimesAsGiven(leaves(shown), leaves(given)))
+            .as(context)
+            .isEqualTo(leaves(given));
 
         byte[] corrected = converter.correct(stored, shown.replaceFirst("\"n\":1", "\"n\":2"));
         assertThat(corrected)
@@ -56,6 +59,22 @@ class GeneratedValuesTest {
       }
     }
     assertThat(accepted).isGreaterThan(schemas * VALUES / 3);
+  }
+
+  /** A number that fits only the timestamp of a union is stored as one, and shown as a time. */
+  private static Map<String, String> withTimesAsGiven(
+      Map<String, String> shown, Map<String, String> given) {
+    var result = new TreeMap<String, String>();
+    shown.forEach((position, text) -> {
+      String ofNumber = position.replace(" VALUE_STRING", " number");
+      if (!given.containsKey(position) && given.containsKey(ofNumber) && text.endsWith("Z")) {
+        long ms = Instant.parse(text).toEpochMilli();
+        result.put(ofNumber, BigDecimal.valueOf(ms).stripTrailingZeros().toString());
+      } else {
+        result.put(position, text);
+      }
+    });
+    return result;
   }
 
   /** Returns each token by its position. It shares no code with the product's comparison. */
