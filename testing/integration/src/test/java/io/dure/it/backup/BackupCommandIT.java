@@ -102,7 +102,7 @@ class BackupCommandIT {
       assertThat(fails("backup restore --topic orders --as c")).contains("Another restore");
       assertThat(fails("doctor")).contains("A restore is failing.", "is missing");
       assertThat(succeeds("topic describe b")).contains("records -", "being restored");
-      assertThat(fails("topic delete b --dry-run")).contains("it is being restored");
+      assertThat(fails("topic delete b --dry-run")).contains("The topic is being restored");
       for (String command : List.of("produce b -m early", "consume b --to-end")) {
         String[] words = (command + " --timeout 5000").split(" ", -1);
         assertThat(DureProcess.runWithDefaultTimeout(bootstrap, "", words).errors())

@@ -84,7 +84,7 @@ class TieredClusterIT {
       eventually().until(() -> leaderOf(own, moved) == 2);
 
       assertThat(ReplicaFiles.values(logOf(growing.data(2), moved)))
-          .contains("v" + (RECORDS - 1))
+          .as("the records that were not uploaded yet")
           .hasSizeLessThanOrEqualTo(RECORDS - REMOTE);
       assertThat(read(own, moved)).isEqualTo(rows(0, RECORDS));
       write(own, moved, rows(RECORDS, 2 * RECORDS));

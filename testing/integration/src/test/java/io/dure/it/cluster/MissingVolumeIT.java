@@ -111,6 +111,7 @@ class MissingVolumeIT {
   void singleBrokerStartsInADirectoryThatAScriptHasRecreated() throws Exception {
     BrokerFork broker = start(1, List.of());
     write(1);
+    records.close(); // its producer would create the topic again
     broker.stop();
     ReplicaFiles.delete(data(1));
     Files.createDirectory(data(1));
@@ -127,6 +128,7 @@ class MissingVolumeIT {
   void deletingTheDirectoriesStartsANewCluster() throws Exception {
     startFounders();
     write(3);
+    records.close(); // its producer would create the topic again
     for (int node = 1; node <= 3; node++) {
       broker(node).kill();
       ReplicaFiles.delete(data(node));

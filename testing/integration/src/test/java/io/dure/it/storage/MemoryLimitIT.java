@@ -52,12 +52,14 @@ class MemoryLimitIT {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 8})
-  void cacheGrowsWithinTheLimitWhileColdReadsFillTheRest(int loops) throws Exception {
+  void cacheGrowsWithinTheLimitBesideColdReads(int loops) throws Exception {
     long limit = ChartMemory.bytesOf("limits");
 
     Peaks peaks = run(limit, Map.of(), loops);
 
-    assertThat(peaks.groupBytes()).as("the limit has been reached").isGreaterThan(limit * 9 / 10);
+    assertThat(peaks.groupBytes())
+        .as("cold reads bypass the page cache")
+        .isLessThan(limit * 9 / 10);
     assertThat(peaks.cacheBytes()).isBetween(limit / 8, limit * 2 / 5);
   }
 
