@@ -47,6 +47,9 @@ final class FeatureScenarios {
   /** Also limits the size of a fetch, which would otherwise be a whole segment. */
   private static final long MIRROR_BYTES_PER_SECOND = 512 << 10;
 
+  /** Little may be copied before the size of segments is set, or a small log has too few. */
+  private static final long FIRST_BYTES_PER_SECOND = 16 << 10;
+
   private FeatureScenarios() {}
 
   static void registry(SizedCluster site) {
@@ -284,9 +287,13 @@ final class FeatureScenarios {
         () -> {
           requests.call(
               new MirrorAdminRequest.CreateMirror(
-                  MIRROR, address, MirrorOptions.DEFAULTS.withRate(MIRROR_BYTES_PER_SECOND)));
+                  MIRROR, address, MirrorOptions.DEFAULTS.withRate(FIRST_BYTES_PER_SECOND)));
           site.await("the topic exists", () -> site.image().topic(TOPIC).isPresent());
           site.configure("internal.segment.bytes", source.size.segmentBytes());
+          Optional<Long> rate = Optional.of(MIRROR_BYTES_PER_SECOND);
+          requests.call(
+              new MirrorAdminRequest.AlterMirror(
+                  MIRROR, Optional.empty(), rate, Optional.empty(), Optional.empty()));
           awaitCopy(site, source);
         },
         EACH_RECORD,
