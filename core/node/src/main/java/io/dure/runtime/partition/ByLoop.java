@@ -22,7 +22,8 @@ public final class ByLoop<T> {
     this.shares = new ArrayList<>(Collections.nCopies(loops.size(), null));
   }
 
-  public void add(PartitionId partition, T part) {
+  /** Returns the loop that gets the part. */
+  public LoopReplicas add(PartitionId partition, T part) {
     int index = loops.size() == 1 ? 0 : PartitionRouter.loopOf(partition, loops.size());
     List<T> share = shares.get(index);
     if (share == null) {
@@ -30,6 +31,7 @@ public final class ByLoop<T> {
       shares.set(index, share);
     }
     share.add(part);
+    return loops.get(index);
   }
 
   /** Passes each loop that has parts to {@code action}, on the calling thread. */

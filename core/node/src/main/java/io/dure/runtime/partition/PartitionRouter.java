@@ -179,15 +179,16 @@ public final class PartitionRouter implements Partitions {
   @Override
   public void append(List<Batch> batches, Executor caller) {
     var byLoop = new ByLoop<Batch>(replicasByLoop);
+    int elsewhere = 0;
     for (Batch batch : batches) {
-      byLoop.add(batch.partition(), batch);
+      elsewhere += byLoop.add(batch.partition(), batch).loop().equals(caller) ? 0 : 1;
     }
-    byLoop.forEach((owner, share) -> append(owner, share, caller));
+    Executor replies = elsewhere == 0 ? caller : Replies.all(caller, elsewhere);
+    byLoop.forEach((owner, share) -> append(owner, share, caller, replies));
   }
 
-  private void append(LoopReplicas owner, List<Batch> share, Executor caller) {
+  private void append(LoopReplicas owner, List<Batch> share, Executor caller, Executor replies) {
     if (!owner.loop().equals(caller)) {
-      Executor replies = Replies.all(owner.loop(), caller, share.size());
       share.replaceAll(it -> it.withDone(outcome -> Loop.reply(replies, it.done(), outcome)));
     }
     int sizeBytes = 0;

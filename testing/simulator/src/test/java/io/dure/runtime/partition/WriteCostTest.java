@@ -129,7 +129,7 @@ class WriteCostTest {
     assertThat(postsOf(LEADER, () -> partitions().append(request("v"), caller)))
         .isEqualTo(loopsWithPartitions());
     awaitCommits();
-    assertThat(replies).isEqualTo(loopsWithPartitions());
+    assertThat(replies).isOne();
 
     replies = 0;
     List<ReadOutcome> found = new ArrayList<>();

@@ -65,10 +65,7 @@ public interface Partitions {
     }
   }
 
-  /**
-   * Appends the batches of one request. An outcome may wait for those of the other batches on its
-   * event loop.
-   */
+  /** Appends the batches of one request. An outcome may wait for those of the other batches. */
   void append(List<Batch> batches, Executor caller);
 
   /** Appends one {@link Batch} that is never forwarded. */
