@@ -142,6 +142,7 @@ class OperatorGuidesIT {
         printf '{"total": %s, "items": []}\\n' {101..110} | ./dure produce orders
         ./dure consume orders --group billing --max 1
         ./dure topic create refunds
+        ./dure produce shop.carts --create -m opened
         ./dure produce dead-letters --create -m rejected
         """);
 

@@ -169,8 +169,10 @@ class UsersIT {
       "user", "password", "ledger", "--password-file", "-", "--files", directory.toString()
     };
 
-    assertThat(input("it's \"new\"\n", "admin", change).errors()).isEmpty();
+    Result changed = input("it's \"new\"\n", "admin", change);
 
+    assertThat(changed.status()).isZero();
+    assertThat(changed.errors()).contains("ledger may be in use", "./dure user rotate ledger");
     assertThat(Files.readString(file)).isNotEqualTo(before);
     assertThat(as("ledger", "topic", "list").out()).contains("orders");
     assertThat(as("old", "topic", "list").errors()).contains("./dure user password NAME");
