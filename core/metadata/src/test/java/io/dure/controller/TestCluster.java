@@ -38,6 +38,7 @@ public final class TestCluster {
   public final List<MetadataRecord> log = new ArrayList<>();
   public final List<String> audited = new ArrayList<>();
   public final List<ControllerEffect.SendFence> fences = new ArrayList<>();
+  public final List<ControllerEffect.BrokerSilent> silences = new ArrayList<>();
   public final List<ControllerEffect> waitReports = new ArrayList<>();
   public final List<ControllerEffect.RegistrationRejected> rejections = new ArrayList<>();
   public final List<Integer> batchSizes = new ArrayList<>();
@@ -130,6 +131,7 @@ public final class TestCluster {
         case ControllerEffect.SendFence fence -> fences.add(fence);
         case ControllerEffect.Compute compute -> computations.add(compute);
         case ControllerEffect.RegistrationRejected rejected -> rejections.add(rejected);
+        case ControllerEffect.BrokerSilent silent -> silences.add(silent);
         case ControllerEffect.WaitsForReplicas _, ControllerEffect.WaitExpired _ ->
             waitReports.add(effect);
       }

@@ -56,6 +56,9 @@ public sealed interface ControllerEffect {
    */
   record Audit(String cause, List<String> changes) implements ControllerEffect {}
 
+  /** Log that a broker is considered failed, because it has sent nothing for {@code timeoutMs}. */
+  record BrokerSilent(NodeId node, long timeoutMs) implements ControllerEffect {}
+
   /** Log that elections are waiting up to {@code remainingMs} for replicas on these brokers. */
   record WaitsForReplicas(List<NodeId> missing, int partitions, long remainingMs)
       implements ControllerEffect {}

@@ -2,6 +2,7 @@ package io.dure.controller.membership;
 
 import io.dure.base.AdaptiveTimeout;
 import io.dure.base.NodeId;
+import io.dure.controller.api.ControllerEffect;
 import io.dure.controller.api.ControllerSettings;
 import io.dure.controller.state.ControllerContext;
 import io.dure.metadata.BrokerImage;
@@ -93,6 +94,8 @@ public final class BrokerLiveness {
     for (BrokerImage broker : context.image().brokers()) {
       if (broker.live() && !broker.node().equals(context.self()) && isTimedOut(broker.node())) {
         silent.add(broker.node());
+        long timeoutMs = timeoutOf(broker.node()).timeoutMs(context.nowMs());
+        context.emit(new ControllerEffect.BrokerSilent(broker.node(), timeoutMs));
       }
     }
     return fence(silent);

@@ -318,6 +318,7 @@ final class ElectionsUnderFaults {
         case ControllerEffect.Reply _,
             ControllerEffect.Audit _,
             ControllerEffect.RegistrationRejected _,
+            ControllerEffect.BrokerSilent _,
             ControllerEffect.WaitsForReplicas _,
             ControllerEffect.WaitExpired _ -> {}
       }

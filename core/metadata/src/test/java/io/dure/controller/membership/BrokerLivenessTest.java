@@ -9,6 +9,7 @@ import io.dure.config.Feature;
 import io.dure.controller.TestCluster;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
+import io.dure.controller.api.ControllerEffect;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.metadata.MetadataRecord;
 import java.util.Optional;
@@ -53,6 +54,7 @@ class BrokerLivenessTest {
     assertThat(cluster.image.isLive(node(3))).isTrue();
     assertThat(cluster.log)
         .containsOnlyOnce(new MetadataRecord.BrokerFenced(node(2), cluster.incarnation(2)));
+    assertThat(cluster.silences).containsExactly(new ControllerEffect.BrokerSilent(node(2), 800));
 
     cluster.heartbeat(2);
     assertThat(cluster.image.isLive(node(2))).isTrue();
@@ -88,6 +90,7 @@ class BrokerLivenessTest {
     cluster.disconnect(2);
 
     assertThat(cluster.image.isLive(node(2))).isFalse();
+    assertThat(cluster.silences).isEmpty();
   }
 
   @Test

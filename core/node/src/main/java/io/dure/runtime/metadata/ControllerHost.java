@@ -142,7 +142,8 @@ public final class ControllerHost {
     }
     active = true;
     committed = image.endOffset();
-    LOG.info("broker {} became the controller in epoch {}", context.settings().self(), epoch);
+    LOG.info(
+        "broker {} became the controller in epoch {}", context.settings().self().value(), epoch);
     on(
         new ControllerEvent.Activated(
             epoch, image, Set.copyOf(voters), newClusterId, context.clock().nowMs()));
@@ -153,7 +154,7 @@ public final class ControllerHost {
       return;
     }
     active = false;
-    LOG.info("broker {} is no longer the controller", context.settings().self());
+    LOG.info("broker {} is no longer the controller", context.settings().self().value());
     on(new ControllerEvent.Deposed());
     Set<Long> decided = deferred.stream().map(DeferredResponse::id).collect(Collectors.toSet());
     List.copyOf(pending.keySet()).stream()
@@ -249,6 +250,11 @@ public final class ControllerHost {
       }
       case ControllerEffect.SendFence e -> context.sender().send(e.to(), fence(e));
       case ControllerEffect.Compute e -> compute(e);
+      case ControllerEffect.BrokerSilent e ->
+          LOG.info(
+              "broker {} has been silent for {} ms, and is considered failed",
+              e.node().value(),
+              e.timeoutMs());
       case ControllerEffect.WaitsForReplicas e ->
           ElectionWaitLog.waiting(
               ElectionWaitLog.leadersOf(e.partitions()), e.missing(), e.remainingMs());
