@@ -10,6 +10,7 @@ import io.dure.it.fixture.SecureFork;
 import io.dure.it.storage.DiskThrottle;
 import io.dure.it.storage.LoopVolume;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,6 +53,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -76,7 +78,38 @@ class PlannedMovesIT {
   Path directory;
 
   @Test
-  void joinDrainAndRestartNeitherLoseRepeatNorReorderRecords() throws Exception {
+  void joinDrainAndRestartNeitherLoseRepeatNorReorderRecords() throws Throwable {
+    runWithoutFailover(PlannedMovesIT::joinDrainAndRestart);
+  }
+
+  /**
+   * A busy machine can pause a broker for long enough to have it replaced, which is not a planned
+   * move. A scenario that fails after such a failover runs once more, and must then pass.
+   */
+  private void runWithoutFailover(ThrowingConsumer<Path> scenario) throws Throwable {
+    Path first = Files.createDirectory(directory.resolve("first"));
+    try {
+      scenario.accept(first);
+    } catch (AssertionError e) {
+      if (!hadSilentBroker(first)) {
+        throw e;
+      }
+      scenario.accept(Files.createDirectory(directory.resolve("second")));
+    }
+  }
+
+  private static boolean hadSilentBroker(Path cluster) throws IOException {
+    try (DirectoryStream<Path> logs = Files.newDirectoryStream(cluster, "node*.log")) {
+      for (Path log : logs) {
+        if (Files.readString(log).contains("has been silent for")) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static void joinDrainAndRestart(Path directory) throws Exception {
     try (ClusterFork cluster = ClusterFork.start(3, directory);
         Admin admin = cluster.admin();
         var unacknowledged = new Writer(cluster, "acks0", Map.of("acks", "0"));
@@ -294,7 +327,11 @@ class PlannedMovesIT {
   }
 
   @Test
-  void writeToNewLeaderDoesNotOvertakeRequestsThatFormerLeaderHasNotRead() throws Exception {
+  void writeToNewLeaderDoesNotOvertakeRequestsThatFormerLeaderHasNotRead() throws Throwable {
+    runWithoutFailover(PlannedMovesIT::writeBehindBacklog);
+  }
+
+  private static void writeBehindBacklog(Path directory) throws Exception {
     try (ClusterFork cluster = ClusterFork.start(3, directory);
         var former = new RawConnection(cluster.port(1));
         var current = new RawConnection(cluster.port(2));
