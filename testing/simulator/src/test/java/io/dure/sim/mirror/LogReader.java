@@ -15,20 +15,27 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** Reads a whole partition from its leader as a consumer does, and compares the records. */
 final class LogReader {
   private static final int READ_BYTES = 2_000;
 
-  private LogReader() {}
+  private final Isolation isolation;
+  private final List<LogBatch.Item> items = new ArrayList<>();
+  private long offset;
+
+  private LogReader(Isolation isolation) {
+    this.isolation = isolation;
+  }
 
   /** Checks the records below the seal of a writable partition, at both isolation levels. */
   static void check(FaultyCluster cluster, Brokers brokers, CopiedLog copy, Contents contents) {
     var done = new AtomicBoolean();
+    List<LogReader> readers = Stream.of(Isolation.values()).map(LogReader::new).toList();
     cluster.await(
         () -> copy + " is read",
         MirrorWorld.TIMEOUT_MS,
@@ -45,7 +52,7 @@ final class LogReader {
                             .leaderLog(copy.id)
                             .ifPresent(log -> {
                               try {
-                                done.set(check(log, copy, contents));
+                                done.set(check(log, copy, contents, readers));
                               } catch (DiskException _) {
                                 // The disk is damaged, and the partition is read again after its
                                 // repair.
@@ -57,7 +64,8 @@ final class LogReader {
   }
 
   /** Returns false if the check must be repeated, because records are still being loaded. */
-  private static boolean check(LeaderLog log, CopiedLog copy, Contents contents) {
+  private static boolean check(
+      LeaderLog log, CopiedLog copy, Contents contents, List<LogReader> readers) {
     CopySeal seal = copy.seal().orElseThrow();
     long start = log.startOffset();
     copy.require(
@@ -74,13 +82,13 @@ final class LogReader {
         log.visibleEnd(Isolation.READ_COMMITTED) == log.highWatermark(),
         "no transaction is open after a switch",
         () -> "the last stable offset is " + log.visibleEnd(Isolation.READ_COMMITTED));
-    for (Isolation isolation : Isolation.values()) {
+    for (LogReader reader : readers) {
+      Isolation isolation = reader.isolation;
       List<LogBatch.Item> expected = contents.expected(start, seal.end(), isolation);
-      Optional<List<LogBatch.Item>> read = read(log, isolation);
-      if (read.isEmpty()) {
+      if (!reader.tryReadToEnd(log)) {
         return false;
       }
-      List<LogBatch.Item> found = contents.comparable(read.get(), start, seal.end(), isolation);
+      List<LogBatch.Item> found = contents.comparable(reader.items, start, seal.end(), isolation);
       copy.require(
           found.equals(expected),
           "consumers read the source's records",
@@ -89,12 +97,13 @@ final class LogReader {
     return true;
   }
 
-  private static Optional<List<LogBatch.Item>> read(LeaderLog log, Isolation isolation) {
-    List<LogBatch.Item> items = new ArrayList<>();
-    for (long offset = log.startOffset(); offset < log.visibleEnd(isolation); ) {
+  /** Continues where the last call stopped, since a broker does not keep what it has loaded. */
+  private boolean tryReadToEnd(LeaderLog log) {
+    offset = Math.max(offset, log.startOffset());
+    while (offset < log.visibleEnd(isolation)) {
       if (!(log.read(offset, READ_BYTES, isolation)
           instanceof Partitions.ReadOutcome.Found found)) {
-        return Optional.empty();
+        return false;
       }
       LogSlice slice = found.slice();
       ByteBuffer bytes = ByteBuffer.allocate(slice.sizeBytes());
@@ -120,6 +129,6 @@ final class LogReader {
         offset = batch.end();
       }
     }
-    return Optional.of(items);
+    return true;
   }
 }
