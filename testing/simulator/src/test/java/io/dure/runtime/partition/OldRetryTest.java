@@ -7,6 +7,7 @@ import io.dure.base.PartitionId;
 import io.dure.controller.api.Command;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
+import io.dure.runtime.peer.PeerMessage;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimClient.Pending;
 import io.dure.sim.SimCluster;
@@ -21,8 +22,8 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests, on complete nodes, retries of an idempotent producer that are older than its last five
- * batches.
+ * Tests, on complete nodes, the batches of an idempotent producer that do not continue its
+ * sequence, such as retries that are older than its last five batches.
  */
 class OldRetryTest {
   private final SimCluster cluster = new SimCluster(5, 3, 1).startAll();
@@ -47,7 +48,11 @@ class OldRetryTest {
   }
 
   private AppendOutcome produce(int sequence) {
-    Pending<AppendOutcome> response = send(client.awaitLeader(partition), sequence);
+    return produce(client.awaitLeader(partition), sequence);
+  }
+
+  private AppendOutcome produce(NodeId broker, int sequence) {
+    Pending<AppendOutcome> response = send(broker, sequence);
     client.awaitResponse(response);
     return response.get();
   }
@@ -154,6 +159,28 @@ class OldRetryTest {
 
     assertError(produce(1), WireError.NOT_ENOUGH_REPLICAS);
     commit(0, 2);
+  }
+
+  /** A client that ignores leader epochs can return to it, and would give up or write again. */
+  @Test
+  void deposedLeaderDoesNotReportAGapThatItsSuccessorHasFilled() {
+    commit(0, 1);
+    NodeId former = client.awaitLeader(partition);
+    List<NodeId> others = cluster.voters().stream().filter(it -> !it.equals(former)).toList();
+    others.forEach(it -> cluster.disconnect(former, it));
+    cluster.runForMs(3_000);
+    for (int sequence = 1; sequence < 3; sequence++) {
+      int next = sequence;
+      assertThat(others).anyMatch(it -> produce(it, next) instanceof AppendOutcome.Committed);
+    }
+
+    cluster.dropMessages(
+        former,
+        it -> !(it instanceof PeerMessage.Heartbeat || it instanceof PeerMessage.BrokerResponse));
+    cluster.reconnectAll();
+    cluster.runForMs(300);
+
+    assertError(produce(former, 2), WireError.NOT_ENOUGH_REPLICAS);
   }
 
   @Test

@@ -2,7 +2,6 @@ package io.dure.sim.node;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.runtime.partition.NodeProbe;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.sim.SimRng;
 import io.dure.sim.Violation;
@@ -37,7 +36,6 @@ final class Producer {
   private int inFlightCount;
   private long lastSentMs;
   private int nextSequence;
-  private int newestEpoch;
   private boolean established;
   private boolean stopped;
   private boolean draining;
@@ -138,7 +136,6 @@ final class Producer {
       int sentInAttempt, Item item, NodeIncarnation incarnation, AppendOutcome outcome) {
     switch (outcome) {
       case AppendOutcome.Committed committed -> {
-        newestEpoch = Math.max(newestEpoch, epochAt(incarnation));
         world
             .clients()
             .acknowledged(incarnation, partition, committed.baseOffset(), item.batch().getInt(17));
@@ -166,8 +163,7 @@ final class Producer {
 
   /**
    * Fails if Kafka's producer would not retry the batch. It retries one that is out of order only
-   * if an earlier one was unacknowledged. Unlike this producer, it does not return to a deposed
-   * leader, which lacks the latest batches.
+   * if an earlier one was unacknowledged.
    *
    * @param isNext whether all earlier batches were acknowledged when this one was sent
    */
@@ -175,7 +171,7 @@ final class Producer {
       AppendOutcome.Rejected rejected, boolean isNext, NodeIncarnation at) {
     boolean isRetriable =
         rejected.error() == WireError.OUT_OF_ORDER_SEQUENCE_NUMBER
-            ? !isNext || epochAt(at) < newestEpoch
+            ? !isNext
             : Errors.forCode(rejected.error().code()).exception() instanceof RetriableException;
     if (!isRetriable) {
       // A permitted loss of records stops this producer, but is observed only after the turn.
@@ -184,11 +180,6 @@ final class Producer {
           () -> Violation.require(stopped, "a producer receives no fatal error", () -> detail);
       world.scheduler().afterUs(0, check);
     }
-  }
-
-  /** Returns the epoch of the replica, which follows that of its node's metadata with a delay. */
-  private int epochAt(NodeIncarnation incarnation) {
-    return NodeProbe.epoch(world.cluster().sim(incarnation.node()).node(), partition).orElse(0);
   }
 
   /** Treats the outcome of all in-flight batches as unknown, so that they are resent. */

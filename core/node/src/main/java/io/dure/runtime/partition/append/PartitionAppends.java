@@ -91,17 +91,14 @@ public final class PartitionAppends {
           replyToDuplicate(duplicate, deadlineMs, caller, done);
       case ProducerVerdict.OldDuplicate(long endOffset) ->
           replyWhenCommitted(endOffset, OLD_DUPLICATE, deadlineMs, caller, done);
-      case ProducerVerdict.Rejected rejected -> {
-        Loop.reply(caller, done, rejected(rejected, guard));
-      }
+      case ProducerVerdict.Rejected rejected
+          when rejected.reason() == ProducerVerdict.Reason.OUT_OF_ORDER_SEQUENCE_NUMBER ->
+          rejectIfConfirmed(batch, rejected(rejected));
+      case ProducerVerdict.Rejected rejected -> Loop.reply(caller, done, rejected(rejected, guard));
     }
   }
 
-  /**
-   * Rejects a batch that this log lacks. A client does not retry an invalid one, so no other log
-   * may have it either: a later leader may have stored an earlier attempt, and until this epoch is
-   * open, an election can still choose the log of a former one.
-   */
+  /** Applies an objection to a batch that this log lacks. */
   private void object(Batch batch, AppendOutcome.Rejected objection) {
     admission.onRejected(batch.bytes());
     if (objection.error() != WireError.INVALID_RECORD) {
@@ -109,11 +106,20 @@ public final class PartitionAppends {
       return;
     }
     admission.onInvalid(host.id(), batch.bytes());
+    rejectIfConfirmed(batch, objection);
+  }
+
+  /**
+   * Sends a rejection after which a client gives the batch up, or sends it as a new one. No other
+   * log may then have the batch, or those before it: a later leader may have stored them, and until
+   * this epoch is open, an election can still choose the log of a former one.
+   */
+  private void rejectIfConfirmed(Batch batch, AppendOutcome.Rejected rejection) {
     int epoch = partition.ledEpoch();
     boolean isOpen = partition.isOpened();
     host.checkLeadership(isLeader -> {
       if (isLeader && isOpen && !host.isClosed() && partition.ledEpoch() == epoch) {
-        batch.done().accept(objection);
+        batch.done().accept(rejection);
       } else {
         batch
             .done()

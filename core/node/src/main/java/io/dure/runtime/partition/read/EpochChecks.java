@@ -31,7 +31,8 @@ import java.util.function.Consumer;
  * <p>These responses need a check: ListOffsets for the latest offset, the maximum timestamp or a
  * timestamp after all records; committed offset lookups; a fetch beyond the end, or one that
  * diverges at or above the high watermark; OffsetForLeaderEpoch for an epoch that has not ended;
- * DeleteRecords up to the end; and a coordinator's rejection of a producer or a member.
+ * DeleteRecords up to the end; the rejection of a batch as invalid or out of sequence; and a
+ * coordinator's rejection of a producer or a member.
  */
 public final class EpochChecks {
   /** The time to wait for enough responses before the client must retry. */
