@@ -60,11 +60,6 @@ public final class NodeProbe {
     return new Voters(quorum.voters(), ledEpoch, quorum.isSettled());
   }
 
-  /** Returns the epoch of a node's replica of a topic, or empty if it has none open. */
-  public static Optional<Integer> epoch(Node node, PartitionId partition) {
-    return host(node, partition).map(host -> host.replica().epoch());
-  }
-
   /** Returns a view of an open replica's high watermark, which stays readable after it closes. */
   public static LongSupplier highWatermark(Node node, PartitionId partition) {
     return host(node, partition).orElseThrow().partition()::highWatermark;
