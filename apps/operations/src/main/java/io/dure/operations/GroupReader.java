@@ -10,11 +10,8 @@ import io.dure.metadata.BrokerImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.operations.ClusterClient.Rejected;
-import io.dure.rpc.AdminRequest.DescribeDeadRecords;
 import io.dure.rpc.AdminRequest.DescribeQueue;
-import io.dure.rpc.AdminRequest.ListQueuedRecords;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
-import io.dure.rpc.DeadRecords;
 import io.dure.rpc.QueueReport;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
@@ -46,8 +43,8 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
 /**
  * Reads the state of groups, and cannot change it. The results are shared by all users, so it has
- * the broker's permissions and the pages filter them. Methods block, and throw {@link Rejected}.
- * Thread-safe.
+ * the broker's permissions and the pages filter them. It therefore reads nothing of the records
+ * themselves. Methods block, and throw {@link Rejected}. Thread-safe.
  */
 public final class GroupReader {
   private static final String OFFSETS_TOPIC = "__consumer_offsets";
@@ -311,14 +308,6 @@ public final class GroupReader {
   /** Returns the delivery state of a share group. */
   public QueueReport queue(String group) {
     return client.send(new DescribeQueue(group), RESPONSE_TIMEOUT_MS);
-  }
-
-  public DeadRecords deadRecords(DescribeDeadRecords request, long timeoutMs) {
-    return client.send(request, timeoutMs);
-  }
-
-  public ListQueuedRecords.Response queuedRecords(ListQueuedRecords request) {
-    return client.send(request, RESPONSE_TIMEOUT_MS);
   }
 
   /** Like {@link #queue}, with the ages of the oldest waiting records. */

@@ -449,6 +449,21 @@ class ConsoleRoutesTest {
     }
   }
 
+  /** The list contains the keys of the records. */
+  @Test
+  void pendingRecordsAreListedWithThePermissionsOfTheUser() {
+    String request = "GET group/pending?group=" + QUEUE;
+    String denial = "Listing records requires the Read permission";
+    var describer = new Scene(Set.of());
+    describer.console.allow("bob", new ResourcePermission(DESCRIBE, ResourceType.GROUP, QUEUE));
+
+    assertThat(describer.send(request)).contains(denial);
+    assertThat(describer.console.send("bob", request)).startsWith("200").doesNotContain(TOPIC);
+    assertThat(new Scene(Set.of(onTopic(READ, TOPIC))).send(request))
+        .startsWith("200")
+        .doesNotContain(denial);
+  }
+
   @Test
   void auditLogNamesTheDrainedBroker() {
     var scene = new Scene(Set.of(MAINTAIN));

@@ -10,7 +10,6 @@ import io.dure.admin.RecordStates;
 import io.dure.http.Query;
 import io.dure.http.Response;
 import io.dure.operations.ClusterClient;
-import io.dure.operations.GroupReader;
 import io.dure.operations.NodeView;
 import io.dure.rpc.AdminRequest.DescribeDeadRecords;
 import io.dure.rpc.DeadRecords;
@@ -34,8 +33,9 @@ import java.util.concurrent.TimeUnit;
  * empty. A record that has failed several times can be on several pages.
  *
  * @param nodeView the node as the user sees it
+ * @param client sends requests as the user
  */
-record DeadLetterApi(NodeView nodeView, VisibleGroups groups, GroupReader reader) {
+record DeadLetterApi(NodeView nodeView, VisibleGroups groups, ClusterClient client) {
   /** No lookup of states starts after this time, so that the browser receives a response. */
   private static final long LOOKUPS_NS = TimeUnit.SECONDS.toNanos(3);
 
@@ -107,7 +107,7 @@ record DeadLetterApi(NodeView nodeView, VisibleGroups groups, GroupReader reader
       return unknown;
     }
     try {
-      DeadRecords found = reader.deadRecords(request, ClusterClient.READ_TIMEOUT_MS);
+      DeadRecords found = client.send(request, ClusterClient.READ_TIMEOUT_MS);
       return found.topic().filter(this::isHidden).isPresent() ? unknown : found;
     } catch (ClusterClient.Rejected _) {
       return unknown;

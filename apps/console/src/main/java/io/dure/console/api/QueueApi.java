@@ -227,7 +227,8 @@ record QueueApi(
     var request =
         new ListQueuedRecords(
             group, Optional.empty(), Optional.empty(), query.flag("blocking"), LISTED_RECORDS);
-    ListQueuedRecords.Response listed = lag.reader().queuedRecords(request);
+    ListQueuedRecords.Response listed =
+        cluster.client().send(request, ClusterClient.RESPONSE_TIMEOUT_MS);
     Map<String, UUID> ids = new LinkedHashMap<>();
     for (QueuedRecord each : listed.records()) {
       before.topic(each.topic()).ifPresent(topic -> ids.put(topic.name(), topic.id().value()));
@@ -292,7 +293,7 @@ record QueueApi(
             List.of(query.requiredNumber("offset", Long.MAX_VALUE)),
             query.given("topicId"),
             Optional.empty());
-    DeadRecords found = lag.reader().deadRecords(request, ClusterClient.RESPONSE_TIMEOUT_MS);
+    DeadRecords found = cluster.client().send(request, ClusterClient.RESPONSE_TIMEOUT_MS);
     record Result(String state, String topic) {}
     return Response.of(
         new Result(

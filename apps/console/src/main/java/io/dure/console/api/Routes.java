@@ -158,7 +158,7 @@ final class Routes {
     get("group/pending", query -> queues.pending(query, node.image()));
     get(
         "group/letters",
-        recordAccess.reading(new DeadLetterApi(node, visibleGroups, lag.reader())::list));
+        recordAccess.reading(new DeadLetterApi(node, visibleGroups, reader.client())::list));
     post("group/remedy", ofTopic(queues::remedy));
     get("group/reset", groupActions::preview);
     post("group/reset", groupActions::reset);
