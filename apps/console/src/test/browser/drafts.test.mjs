@@ -22,13 +22,22 @@ export default async function ({page, broker, check, until}) {
   await page.goto(`${broker.url}/#/topics/drafts`);
   await sees('Enter in a field has written nothing', 'All 5 records');
   check('the draft has remained', await form.locator('[name=value]').inputValue() === 'unsent');
+  const search = page.locator('.search-line input[type=search]');
+  await search.fill('unsubmitted');
+  for (const language of ['ko', 'en']) await page.locator('#language').selectOption(language);
+  check('so has a search, in another language', await search.inputValue() === 'unsubmitted');
+  await search.fill('');
+  const asked = page.waitForEvent('dialog');
+  await page.evaluate('setTimeout(() => location.reload())');
+  await (await asked).dismiss();
+  check('a reload can be canceled', await form.locator('[name=value]').inputValue() === 'unsent');
 
   await page.getByRole('button', {name: 'Live'}).click();
   await sees('live mode has begun', 'New records appear');
-  await write(250, 'burst');
+  await write(650, 'burst');
   await sees('a burst is skipped in part', 'were skipped');
   await page.getByRole('button', {name: 'Pause'}).click();
-  await sees('the list does not claim to have all records', /\d+ of 255 records/);
+  await sees('the list does not claim to have all records', /\d+ of 655 records/);
   await page.getByRole('button', {name: 'Load the records again'}).click();
   await until('the gap can be closed', async () => await page.getByText('were skipped').count() === 0);
 

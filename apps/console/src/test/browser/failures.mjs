@@ -294,6 +294,17 @@ async function outage(browser, ports) {
   await page.screenshot({path: 'outage-ko-narrow.png'});
   await start(0, ports, new URL(base).host);
   await until('the page resumes when the broker restarts', 10_000, async () => !await notice.isVisible() && await page.locator('body.stale').count() === 0);
+  await page.locator('#language').selectOption('en');
+  for (const broker of brokers.slice(1)) {
+    broker.child.removeAllListeners('exit');
+    broker.child.kill('SIGKILL');
+  }
+  await until('the loss of the majority is reported', 10_000, () => page.locator('#summary').getByText('majority lost').isVisible());
+  await page.goto(base + '/#/topics');
+  const states = page.locator('td[data-label="State"]');
+  await until('no topic is then called in sync', 30_000, async () => await states.count() > 0 && (await states.allTextContents()).every((it) => it === 'unknown'));
+  await page.goto(base + '/#/topics/orders?find=absent');
+  await until('a search does not claim to cover the lost partitions', 30_000, () => page.getByText(/Searched \d+ of (at least \d+|unknown) record/).isVisible());
   check('no script errors occurred during the outage ' + errors, errors.length === 0);
   await page.close();
 }

@@ -243,7 +243,10 @@ async function exporting({page, broker, api, rows, lists, sees, check, capture, 
   await page.getByLabel('Target topic').fill('rec-copy');
   await sees('Send again shows its command', /consume rec-orders --partition 0 --offset 1 -n 1 --uncommitted -o json \| \S*dure produce rec-copy --input json/);
   await capture('resend');
+  await page.locator('dialog.action textarea').first().waitFor();
   await page.keyboard.press('Enter');
+  check('Enter in the topic moves to the text to correct', await page.evaluate('document.activeElement.localName') === 'textarea');
+  await page.locator('dialog.action button.main').click();
   await sees('the record is sent again', 'Written to rec-copy, partition 0, offset 0.');
   const content = async (position) => JSON.stringify(await api.get('record?partition=0&' + position), ['key', 'value', 'valueSize', 'headers']);
   check('the copy has the same key, value and headers', await content('topic=rec-copy&offset=0') === await content('topic=rec-orders&offset=' + offset));
@@ -326,14 +329,14 @@ async function schemas(test, broker) {
   await page.getByRole('button', {name: 'Send again'}).click();
   const edited = page.getByLabel('Value (encoded with schema 7)');
   await edited.fill((await edited.inputValue()).replace('"amount"', '"amuont"'));
-  await page.getByLabel('Target topic').press('Enter');
+  await page.locator('dialog.action button.main').press('Enter');
   await sees('a misspelled field is rejected', 'the field amuont is not in the schema; did you mean amount?');
   await edited.fill((await edited.inputValue()).replace('"amuont": 42', '"amount": 43,'));
-  await page.getByLabel('Target topic').press('Enter');
+  await page.locator('dialog.action button.main').press('Enter');
   await sees('so is JSON that the edit has broken', /invalid JSON/);
   await edited.fill((await edited.inputValue()).replace('43,', '43'));
   await capture('correct');
-  await page.getByLabel('Target topic').press('Enter');
+  await page.locator('dialog.action button.main').press('Enter');
   await sees('the corrected record is sent', 'Written to rec-avro, partition 0, offset 3.');
   check('it has the original schema', (await api.get('record?topic=rec-avro&partition=0&offset=3')).value === avro(7, 'bob', 43).toString('base64'));
   const shown = JSON.stringify(await api.get('records?topic=rec-avro')) + fs.readFileSync(broker.directory + '.log', 'utf8');

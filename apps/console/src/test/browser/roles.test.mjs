@@ -44,6 +44,22 @@ export default async function ({page, startBroker, check, until, capture}) {
   await shows('the broker is listed with its replicas', 'brokers', /online/, row('Broker 1'));
   const replicas = await row('Broker 1').locator('[data-label=Replicas]').innerText();
 
+  const value = page.locator('.record-writer [name=value]');
+  async function replaceSession(user) {
+    await page.context().clearCookies();
+    await page.locator('.login [name=user]').fill(user);
+    await page.locator('.login [name=password]').fill('secret');
+    await page.keyboard.press('Enter');
+    await page.locator('#logout').waitFor();
+  }
+  await page.goto(`${broker.url}/#/topics/web.clicks`);
+  await page.getByRole('button', {name: 'Write a record'}).click();
+  await value.fill('unsent');
+  await replaceSession('admin');
+  check('a draft outlasts the session of its user', await value.inputValue() === 'unsent');
+  await replaceSession('ann');
+  check('it does not reach the next user', await value.inputValue() === '');
+
   await logIn(page, broker.url, 'ann');
   await shows('a member may not see all groups of a topic', 'topics', /at least 1 /, row('web.clicks'));
   await shows('a hidden topic makes the lag a lower bound', 'groups', /^web\.app at least 2 .* at least 1 /, row('web.app'));

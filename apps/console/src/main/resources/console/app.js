@@ -22,7 +22,7 @@ import * as team from './views/team.js';
 import * as mirrors from './views/mirrors.js';
 import * as audit from './views/audit.js';
 import * as login from './views/login.js';
-import {drafts} from './drafts.js';
+import {claimDrafts, drafts, setDraftsAside} from './drafts.js';
 
 const VIEWS = {
   overview,
@@ -185,8 +185,8 @@ function turn() {
 
 /** Waits until a user has logged in, and discards the data of the previous user. */
 async function logIn() {
+  setDraftsAside(state.pulse?.user);
   Object.assign(state, {pulse: null, events: [], lastEvent: 0, silent: null, findings: null});
-  drafts.clear();
   sessionStorage.removeItem('dure.resets');
   isSessionLost = Date.now() - enteredAt < LOST_SESSION_MS;
   await new Promise(entered => {
@@ -200,6 +200,7 @@ async function logIn() {
 
 async function logOut() {
   enteredAt = 0;
+  drafts.clear();
   try {
     await post('logout', {});
   } catch (failure) {
@@ -245,8 +246,8 @@ async function showPulse(pulse, after) {
   if (isOtherUser) {
     drafts.clear();
     Object.assign(state, {events: [], lastEvent: 0, findings: null});
-    show();
   }
+  if (claimDrafts(pulse.user) || isOtherUser) show();
   frame();
   learnConsoles(pulse);
   await shown.beat(state, changed);

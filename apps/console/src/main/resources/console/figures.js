@@ -34,6 +34,13 @@ export const parse = text =>
 /** Returns `n`, which covers the same things as the count `source`, and therefore has its omissions. */
 export const derived = (source, n) => (isPartial(source) ? new LowerBound(n, source.reason) : n);
 
+/** Returns a count that the view has added up itself, and that omits something if `isIncomplete`. */
+export const summed = (n, isIncomplete) => (isIncomplete ? new LowerBound(n, 'unmeasured') : n);
+
+/** Shows the state of leaders or replicas. Without a controller, the metadata does not show which have failed since. */
+export const ifCurrent = (pulse, value) =>
+  pulse?.quorum?.leader >= 0 ? value : h('span', {class: 'soft'}, t('unknown'));
+
 /** Formats a number with `format`. It is unknown if it is missing or negative. */
 export function figure(n, format = whole) {
   if (!(n >= 0) || n === null || (isPartial(n) && Number(n) === 0)) return t('unknown');

@@ -2,6 +2,7 @@
 
 import {h, fill, moment} from '../dom.js';
 import {commandLine, option} from '../dialog.js';
+import {searchDraft} from '../drafts.js';
 import {get, inTurn} from '../net.js';
 import {t, addWords} from '../words.js';
 import {listState, listTable} from './listing.js';
@@ -34,6 +35,7 @@ addWords({
 export function open(main, {values}) {
   const body = h('div', {class: 'card'}, t('loading'));
   const [user, resource, until] = ['search', 'search', 'datetime-local'].map(type => h('input', {type}));
+  const draft = searchDraft(() => wanted(), [user, resource, until]);
   const listing = listState('audit', values, search);
   /** Returns the filters in the form. The time is in milliseconds, so that a link means the same in every time zone. */
   const typed = () => ({
@@ -75,6 +77,7 @@ export function open(main, {values}) {
   });
   const onsubmit = event => {
     event.preventDefault();
+    draft.sent();
     if (JSON.stringify(typed()) === JSON.stringify(wanted())) load();
     else listing.set(typed());
   };
@@ -91,5 +94,6 @@ export function open(main, {values}) {
     body,
   );
   search();
+  draft.restore();
   return {beat() {}, turn: listing.turn};
 }

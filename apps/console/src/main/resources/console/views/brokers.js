@@ -1,7 +1,7 @@
 // The brokers view: the broker list, and a single broker with its charts, settings and maintenance actions.
 
 import {h, fill} from '../dom.js';
-import {bytes, count} from '../figures.js';
+import {bytes, count, ifCurrent} from '../figures.js';
 import {actionDialog, confirmationField} from '../dialog.js';
 import {get, post} from '../net.js';
 import {t, tn, addWords} from '../words.js';
@@ -118,9 +118,6 @@ export function diskOf({disk}) {
 export const rateOf = n => (n === undefined ? '–' : t('persecond', {n: bytes(n)}));
 
 export const brokerLink = b => h('a', {href: '#/brokers/' + b.id}, t('broker', b));
-
-/** Without a controller, the metadata does not show which leaders and replicas have failed since. */
-const ifCurrent = ({quorum}, value) => (quorum?.leader >= 0 ? value : h('span', {class: 'soft'}, t('unknown')));
 
 /** The facts about a broker by text key, as [value, class of the column]. */
 const FACTS = {

@@ -2,7 +2,7 @@
 // The view state is stored in the URL, so that a reload, the Back button and a shared link show the same records.
 
 import {h, fill, renew, isSelected} from '../dom.js';
-import {count} from '../figures.js';
+import {count, summed} from '../figures.js';
 import {expectTopic, getWithinQuota, pause} from '../net.js';
 import {t, tn} from '../words.js';
 import {deletedLink} from './deleted.js';
@@ -20,7 +20,6 @@ const LIVE_EVERY_MS = 1000;
 const MISSING_EVERY_MS = 2000;
 /** The maximum number of rows kept in live mode. */
 const LIVE_ROWS = 500;
-const LIVE_AT_ONCE = 100;
 const MAX_PAGE = 500;
 /** The reasons for which the records of a partition are missing from a response. */
 const GAPS = ['leaderless', 'silent', 'unreadable'];
@@ -34,7 +33,7 @@ export function messages(topic, values) {
   let partitions = 0;
   let writable = false;
 
-  const form = queryForm(() => wanted, go);
+  const form = queryForm(topic, () => wanted, go);
   const said = h('div', {class: 'row said', role: 'status'});
   const outcome = h('div', {class: 'note outcome', role: 'status'});
   const exporter = h('button', {onclick: () => exportDialog(results())}, t('rec_export'));
@@ -228,12 +227,12 @@ export function messages(topic, values) {
     let found = 0;
     for (;;) {
       const began = Date.now();
-      const page = await ask(pages.at(-1)?.rest ?? now.after, LIVE_AT_ONCE);
+      const page = await ask(pages.at(-1)?.rest ?? now.after, LIVE_ROWS);
       pages.push(page);
       if (now !== shown || !wanted.live || !unavailable(page).every(p => unavailable(pages[0]).includes(p)))
         return null;
       found += page.records.length;
-      if (page.left === 0 || found >= LIVE_AT_ONCE) return pages;
+      if (page.left === 0 || found >= LIVE_ROWS) return pages;
       await breathe(began);
     }
   }
@@ -304,7 +303,9 @@ export function messages(topic, values) {
     const found = searching ? records.size() + shown.cut : shown.listed.length;
     const hasGap = shown.cut > 0 || passed > 0;
     const missing = failure?.status === 404;
-    const facts = {looked: count(looked), total: count(total), found: count(found)};
+    const lacksPartitions =
+      Boolean(scope) && (isUnavailable(scope) || (scope.asked < scope.partitions && !wanted.partition));
+    const facts = {looked: count(looked), total: count(summed(total, lacksPartitions)), found: count(found)};
     const words =
       missing || (failure && !answer)
         ? null
@@ -315,8 +316,8 @@ export function messages(topic, values) {
             : wanted.live && !failure
               ? t('livenow', {n: count(LIVE_ROWS)})
               : answer && found
-                ? rest || hasGap || wanted.from.includes(':')
-                  ? t('shownof', {...facts, total: count(scope.stored)})
+                ? rest || hasGap || lacksPartitions || wanted.from.includes(':')
+                  ? t('shownof', {...facts, total: count(summed(scope.stored, lacksPartitions))})
                   : tn('shownall', found)
                 : null;
     renew(

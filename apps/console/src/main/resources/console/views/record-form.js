@@ -1,6 +1,7 @@
 // The search form of the records view: one line, and more filters on request.
 
 import {h, fill, moment} from '../dom.js';
+import {searchDraft} from '../drafts.js';
 import {t} from '../words.js';
 import {zoned} from './record-query.js';
 
@@ -10,10 +11,10 @@ const FILTERS = ['key', 'header', 'field', 'where', 'until', 'keyType', 'valueTy
 const TYPES = ['string', 'long', 'int', 'double', 'uuid', 'hex'];
 
 /**
- * Returns the form. `go` is called with the query when the user submits or changes it.
+ * Returns the form. `navigate` is called with the query when the user submits or changes it.
  * @param current returns the query that is currently shown
  */
-export function queryForm(current, go) {
+export function queryForm(topic, current, navigate) {
   const select = (options, label) =>
     h(
       'select',
@@ -58,7 +59,8 @@ export function queryForm(current, go) {
   };
   inputs.find.setAttribute('aria-label', t('find'));
   const starts = {offset, time};
-  let shown = {};
+  const draft = searchDraft(() => [topic, Object.keys(inputs).map(name => current()[name])], Object.values(inputs));
+  let shown = null;
   const live = h(
     'button',
     {
@@ -111,6 +113,11 @@ export function queryForm(current, go) {
     chips,
   );
   until.addEventListener('invalid', () => unfold(true));
+
+  function go(query) {
+    draft.sent();
+    navigate(query);
+  }
 
   function typed() {
     return Object.fromEntries(Object.entries(inputs).map(([name, input]) => [name, input.value]));
@@ -193,7 +200,9 @@ export function queryForm(current, go) {
         limit.append(h('option', {value: query.limit}, query.limit));
       limit.value = query.limit;
       // Opening a record changes the address too, and must not discard a search that is being typed.
-      for (const [name, input] of Object.entries(inputs)) if (query[name] !== shown[name]) input.value = query[name];
+      for (const [name, input] of Object.entries(inputs)) if (query[name] !== shown?.[name]) input.value = query[name];
+      if (!shown) draft.restore();
+      if (FILTERS.some(name => inputs[name] && inputs[name].value !== query[name])) unfold(true);
       shown = query;
       partition.value = query.partition;
       fill(

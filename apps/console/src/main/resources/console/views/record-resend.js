@@ -3,6 +3,7 @@
 
 import {h, fill} from '../dom.js';
 import {actionDialog, commandLine, shellWord} from '../dialog.js';
+import {advanceOnEnter} from '../drafts.js';
 import {expectTopic, get, inTurn} from '../net.js';
 import {printableLines} from '../printable.js';
 import {t, addWords} from '../words.js';
@@ -108,7 +109,7 @@ export function resendDialog({topic, topicId, partition, offset}, done) {
       h('p', {}, t('rec_resendhint', {name: `${topic}-${partition}`, offset})),
       h(
         'div',
-        {class: 'row'},
+        {class: 'row', onkeydown: advanceOnEnter},
         h('label', {class: 'field grow'}, t('rec_target'), target, names),
         h(
           'label',

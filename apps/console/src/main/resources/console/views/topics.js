@@ -1,7 +1,7 @@
 // The topics view: the topic list, and a single topic with its records, partitions, groups and settings.
 
 import {h, fill} from '../dom.js';
-import {bytes, count, omissions} from '../figures.js';
+import {bytes, count, ifCurrent, omissions} from '../figures.js';
 import {warnOnPage} from '../dialog.js';
 import {expectOnPage, expectTopic, get, inTurn} from '../net.js';
 import {t, tn} from '../words.js';
@@ -23,7 +23,7 @@ export function open(main, context) {
   return context.argument ? one(main, context) : list(main, context);
 }
 
-function list(main, {values}) {
+function list(main, {values, state}) {
   const body = h('div', {class: 'card'}, t('loading'));
   const said = h('span', {role: 'status', class: 'goodtext'});
   const listing = listState('topics', values, () => load());
@@ -32,7 +32,9 @@ function list(main, {values}) {
     4500,
     () => get('topics', listing.values()),
     page => [
-      page.topics.length ? topicTable(page.topics, listing) : h('p', {class: 'empty'}, noTopics(page, listing)),
+      page.topics.length
+        ? topicTable(page.topics, listing, state.pulse)
+        : h('p', {class: 'empty'}, noTopics(page, listing)),
       pager(page, from => listing.set({from})),
       omissions(page.total, page.topics[0]?.groups),
     ],
@@ -74,7 +76,7 @@ function list(main, {values}) {
   };
 }
 
-function topicTable(topics, listing) {
+function topicTable(topics, listing, pulse) {
   const known = (value, format) => (value === undefined ? '–' : format(value));
   const rate = n => t('persecond', {n: n > 0 && n < 10 ? n.toFixed(1) : count(n)});
   return listTable(
@@ -99,7 +101,7 @@ function topicTable(topics, listing) {
         topic.groups > 0 ? h('a', {href: link + '/groups'}, count(topic.groups)) : count(topic.groups),
         count(topic.partitions),
         count(topic.replicas),
-        stateOf(topic),
+        ifCurrent(pulse, stateOf(topic)),
         topic.settings ? h('a', {href: link + '/settings'}, count(topic.settings)) : '',
       ];
     }),
@@ -238,13 +240,14 @@ function partitionTable(topic, page) {
       const led = told.get(p.leader + ' ' + p.p) ?? {};
       return [
         String(p.p),
-        p.leader < 0 ? h('span', {class: 'badtext'}, t('none')) : String(p.leader),
+        ifCurrent(page.state.pulse, p.leader < 0 ? h('span', {class: 'badtext'}, t('none')) : String(p.leader)),
         h(
           'span',
           {},
           p.replicas.map((id, i) => {
             const r = told.get(id + ' ' + p.p);
-            const late = !p.inSync.includes(id);
+            // Without a controller, a replica that has failed remains listed as in sync.
+            const late = !p.inSync.includes(id) || (!r && !(page.state.pulse?.quorum?.leader >= 0));
             return h(
               'span',
               {class: late ? 'warntext' : null, title: r ? `${t('lag')}: ${count(r.lag)}` : t('unknown')},

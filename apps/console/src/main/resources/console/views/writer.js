@@ -2,7 +2,7 @@
 
 import {h, fill} from '../dom.js';
 import {commandLine} from '../dialog.js';
-import {drafts} from '../drafts.js';
+import {advanceOnEnter, drafts} from '../drafts.js';
 import {t} from '../words.js';
 import {startsLikeJson} from './json.js';
 import {noticesOf, writtenText} from './record-placement.js';
@@ -33,7 +33,7 @@ export function writer(topic, done) {
   const write = idempotentWriter();
   const form = h(
     'form',
-    {class: 'stack record-writer', oninput: edited, onkeydown: advance, onsubmit: submit},
+    {class: 'stack record-writer', oninput: edited, onkeydown: advanceOnEnter, onsubmit: submit},
     h(
       'div',
       {class: 'row'},
@@ -110,15 +110,6 @@ export function writer(topic, done) {
   function edited() {
     drafts.set(name, typed());
     refresh();
-  }
-
-  /** Enter in a field would write a record that is not finished, so it moves to the next text, or to the button. */
-  function advance(event) {
-    if (event.key !== 'Enter' || event.target.localName !== 'input' || event.isComposing) return;
-    event.preventDefault();
-    [...form.querySelectorAll('input:not([type]), textarea:enabled, button.main')]
-      .find(it => event.target.compareDocumentPosition(it) & Node.DOCUMENT_POSITION_FOLLOWING)
-      ?.focus();
   }
 
   function refresh() {
