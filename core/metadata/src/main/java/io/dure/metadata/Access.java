@@ -91,10 +91,10 @@ public interface Access {
 
   /**
    * Calls {@link #operations} for the cluster resource. Returns no operations if the client may not
-   * describe the cluster.
+   * describe the cluster. That is no denial, because clients ask this in order to avoid one.
    */
   default int clusterOperations() {
-    return allowsOnCluster(AclOperation.DESCRIBE)
+    return allowsQuietly(AclOperation.DESCRIBE, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME)
         ? operations(ResourceType.CLUSTER, ResourceType.CLUSTER_NAME)
         : 0;
   }

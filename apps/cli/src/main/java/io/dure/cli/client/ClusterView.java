@@ -25,7 +25,6 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
-import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /** A snapshot of the brokers and partitions of a cluster, as reported by the Admin client. */
@@ -102,7 +101,7 @@ public record ClusterView(
     Collection<String> names =
         admin.listTopics(new ListTopicsOptions().listInternal(withInternal)).names().get();
     List<Partition> partitions =
-        names.isEmpty() ? List.of() : partitions(admin, names, moving(admin));
+        names.isEmpty() ? List.of() : partitions(admin, names, moving(admin, cluster));
     Map<Integer, Broker> brokers = new TreeMap<>();
     for (Partition partition : partitions) {
       partition
@@ -155,23 +154,18 @@ public record ClusterView(
   /** Listing reassignments requires a cluster permission, which describing a topic does not. */
   private static Map<TopicPartition, PartitionReassignment> movingIfAuthorized(Admin admin)
       throws ExecutionException, InterruptedException {
-    try {
-      return moving(admin);
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof ClusterAuthorizationException) {
-        return Map.of();
-      }
-      throw e;
-    }
+    return OptionalDetails.mayDescribeCluster(admin)
+        ? moving(admin, admin.describeCluster())
+        : Map.of();
   }
 
   /**
    * Returns the ongoing reassignments. Only the controller tracks them, and without a controller no
    * reassignment makes progress.
    */
-  private static Map<TopicPartition, PartitionReassignment> moving(Admin admin)
-      throws ExecutionException, InterruptedException {
-    if (controller(admin.describeCluster()).isEmpty()) {
+  private static Map<TopicPartition, PartitionReassignment> moving(
+      Admin admin, DescribeClusterResult cluster) throws ExecutionException, InterruptedException {
+    if (controller(cluster).isEmpty()) {
       return Map.of();
     }
     try {

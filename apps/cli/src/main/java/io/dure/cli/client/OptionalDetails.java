@@ -17,6 +17,7 @@ import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
@@ -40,6 +41,17 @@ public final class OptionalDetails {
     } catch (ExecutionException e) {
       return Optional.empty();
     }
+  }
+
+  /**
+   * Returns whether the user may describe the cluster. A command asks before it requests a detail
+   * that needs this, because the broker reports a denial to the administrator as a failing client.
+   */
+  static boolean mayDescribeCluster(Admin admin) throws InterruptedException {
+    var options = new DescribeClusterOptions().includeAuthorizedOperations(true);
+    return await(admin.describeCluster(options).authorizedOperations())
+        .filter(it -> it.contains(AclOperation.DESCRIBE))
+        .isPresent();
   }
 
   /** Returns a setting of the broker that clients know as the controller. */

@@ -99,6 +99,9 @@ public record PartitionStats(
   /** Returns the size of each replica by broker. Omits the brokers that do not report sizes. */
   public static Map<Integer, Map<TopicPartition, Long>> sizes(
       Admin admin, Collection<Integer> brokers, int timeoutMs) throws InterruptedException {
+    if (!OptionalDetails.mayDescribeCluster(admin)) {
+      return Map.of();
+    }
     DescribeLogDirsResult result =
         admin.describeLogDirs(brokers, new DescribeLogDirsOptions().timeoutMs(timeoutMs));
     Map<Integer, Map<TopicPartition, Long>> sizes = new HashMap<>();

@@ -137,13 +137,18 @@ record TeamConfinement(ResourceFiles files, Plan plan, TeamComparison teams) {
     if (documents.isEmpty()) {
       return;
     }
+    // An owner is not told who the super users are, and the broker checks its changes itself.
+    Set<String> superUsers =
+        plan.state.owned().isPresent()
+            ? Set.of()
+            : AuthorizerSettings.read(plan.state.admin).authorizer().superUsers();
     var holders =
         new Holders(
             plan.state.acls().stream()
                 .filter(it ->
                     Optional.ofNullable(acls.removed.get(it)).filter(plan::includes).isEmpty())
                 .collect(Collectors.groupingBy(Acl::principal)),
-            AuthorizerSettings.read(plan.state.admin).authorizer().superUsers());
+            superUsers);
     for (Yaml document : documents) {
       Team team = teamNamed(TeamSection.nameOf(document).orElseThrow());
       entries(document, "users")

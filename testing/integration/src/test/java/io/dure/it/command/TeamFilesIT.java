@@ -128,6 +128,9 @@ class TeamFilesIT {
   @Test
   void ownerRunsItsTeam() throws Exception {
     assertThat(succeed("pay-ops", "plan TEAMS/pay.yaml --check")).contains("no changes");
+    succeed("pay-ops", "topic describe pay.jobs");
+    // A denial would advise the administrator to grant a permission that the owner does not need.
+    assertThat(directory.resolve("1.log")).content().doesNotContain("pay-ops is Denied");
     String shared = "acls: [{user: data-etl, allow: read, topic: pay.jobs}]\n";
     write("pay.yaml", PAY + "  pay-ann: {role: analyst}\n" + shared);
     assertThat(succeed("pay-ops", "apply TEAMS/pay.yaml --files DIR"))
