@@ -83,8 +83,9 @@ final class JournalFiles {
     this.newest = found.newest();
   }
 
+  /** Each crash during {@link #replaceUnsealed} can leave one file more than the usual limit. */
   static boolean isFile(String name) {
-    return name.startsWith(NAME) && name.length() == NAME.length() + 1;
+    return name.matches("journal\\.[0-9]{1,2}");
   }
 
   /**

@@ -18,6 +18,9 @@ import java.util.regex.Pattern;
 public final class JournalProbe {
   private static final Pattern MARK = Pattern.compile("\njournal ([0-9]{1,18}) ");
 
+  /** The replacement of a failed file needs a further name, and a crash can leave both files. */
+  private static final int MAX_NAMES = 2 * JournalGroup.MAX_FILES;
+
   private record Decoded(ByteBuffer bytes, Found.Intact found) {}
 
   /**
@@ -43,7 +46,7 @@ public final class JournalProbe {
       return List.of();
     }
     var found = new ArrayList<ByteBuffer>();
-    for (int file = 0; file < JournalGroup.MAX_FILES; file++) {
+    for (int file = 0; file < MAX_NAMES; file++) {
       files
           .apply("journal." + file)
           .filter(bytes -> bytes.limit() >= Long.BYTES)

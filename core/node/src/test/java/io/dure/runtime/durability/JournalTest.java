@@ -91,6 +91,20 @@ class JournalTest {
   }
 
   @Test
+  void fileWithANameOfTwoDigitsIsRecovered() {
+    var disk = new SimDisk(new SimRng(1));
+    var process = new NodeProcess(disk);
+    process.add(0, 7, 700);
+    flushes.runAll();
+    disk.crash();
+    disk.rename("journal.0", "journal.10");
+
+    Journal after = Journal.open(disk, flushes, SMALL, MemoryBudget.unlimited());
+
+    assertThat(values(after, 0, process.marks[0])).containsExactly(7);
+  }
+
+  @Test
   void confirmedEntriesSurvivePowerLoss() {
     var disk = new SimDisk(new SimRng(1));
     var process = new NodeProcess(disk);
