@@ -214,6 +214,7 @@ final class RestoreRun {
   void checkLeaders() {
     originals.forEach((id, original) -> {
       var isDone = new AtomicBoolean();
+      var reading = new Reading(original.range().start());
       site.await(
           original.topic().name() + " is read",
           () -> {
@@ -225,15 +226,26 @@ final class RestoreRun {
                     it.loopOf(id)
                         .execute(() ->
                             it.leaderLog(id)
-                                .filter(log -> !isDone.get() && checkLeader(log, id, original))
+                                .filter(
+                                    log -> !isDone.get() && checkLeader(log, id, original, reading))
                                 .ifPresent(_ -> isDone.set(true))));
             return isDone.get();
           });
     });
   }
 
-  /** Returns false if the disk is damaged. */
-  private boolean checkLeader(LeaderLog log, PartitionId id, Original original) {
+  /** A consumer keeps its position, since a broker does not keep what it has loaded. */
+  private static final class Reading {
+    final List<LogRecord> visible = new ArrayList<>();
+    long next;
+
+    Reading(long start) {
+      next = start;
+    }
+  }
+
+  /** Returns false if the disk is damaged, or records are being loaded. */
+  private boolean checkLeader(LeaderLog log, PartitionId id, Original original, Reading reading) {
     String subject = original.topic().name() + "-" + id.index();
     long end = site.committed(id).end();
     Partitions.Isolation isolation = Partitions.Isolation.READ_COMMITTED;
@@ -243,22 +255,23 @@ final class RestoreRun {
     }
     long start = original.range().start();
     requireEqual(start, log.startOffset(), "a restore keeps the log start offset", subject);
-    List<LogRecord> visible = new ArrayList<>();
+    List<LogRecord> visible = reading.visible;
     try {
-      for (long next = start; next < end; ) {
-        if (!(log.read(next, 1 << 20, isolation) instanceof Partitions.ReadOutcome.Found found)) {
+      while (reading.next < end) {
+        if (!(log.read(reading.next, 1 << 20, isolation)
+            instanceof Partitions.ReadOutcome.Found found)) {
           return false;
         }
         ByteBuffer bytes = ObservedLogs.bytesOf(found.slice());
         for (LogRecord record : LogRecord.in(bytes)) {
-          if (record.offset() >= start
+          if (record.offset() >= reading.next
               && record.marker().isEmpty()
               && !RecordLog.isProbe(record)
               && !isAborted(found, record)) {
             visible.add(record);
           }
         }
-        next = LogRecord.endOf(bytes);
+        reading.next = LogRecord.endOf(bytes);
       }
     } catch (DiskException _) {
       return false;
