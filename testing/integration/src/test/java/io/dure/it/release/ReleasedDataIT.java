@@ -73,12 +73,12 @@ public class ReleasedDataIT {
 
   @Test
   void dataOfPreviousReleaseIsReadable() throws Exception {
-    checkWithBackup("75399090", 4);
+    checkWithBackup("99f6d579", 5);
   }
 
   @ParameterizedTest
   @Tag("soak")
-  @CsvSource({"3d4232ef, 1", "160e4817, 2", "3747d6d5, 3"})
+  @CsvSource({"3d4232ef, 1", "160e4817, 2", "3747d6d5, 3", "75399090, 4"})
   void dataOfEarlierReleaseWithBackupsIsReadable(String release, int level) throws Exception {
     checkWithBackup(release, level);
   }
