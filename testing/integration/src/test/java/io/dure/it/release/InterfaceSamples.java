@@ -128,7 +128,7 @@ final class InterfaceSamples {
     dure.sample(
         "topic create sales -p 1 -c schema.validation=warn",
         "schema register sales " + sale,
-        "produce sales -m {\"total\":{\"long\":1}}");
+        "produce sales -m {\"total\":{\"long\":100}}"); // not UTF-8, whatever the schema's ID
     try (var producer = client.producer(Map.of("client.id", "careless"))) {
       producer.send(new ProducerRecord<>("sales", "no schema")).get();
       dure.sampleWhen("sales", "client describe --client-id careless");
