@@ -200,9 +200,9 @@ async function logIn() {
 
 async function logOut() {
   enteredAt = 0;
-  drafts.clear();
   try {
     await post('logout', {});
+    drafts.clear();
   } catch (failure) {
     if (failure.status !== 401) alert(t('logoutfailed'));
   }

@@ -37,9 +37,11 @@ export const derived = (source, n) => (isPartial(source) ? new LowerBound(n, sou
 /** Returns a count that the view has added up itself, and that omits something if `isIncomplete`. */
 export const summed = (n, isIncomplete) => (isIncomplete ? new LowerBound(n, 'unmeasured') : n);
 
-/** Shows the state of leaders or replicas. Without a controller, the metadata does not show which have failed since. */
-export const ifCurrent = (pulse, value) =>
-  pulse?.quorum?.leader >= 0 ? value : h('span', {class: 'soft'}, t('unknown'));
+/** Without a controller, the metadata does not show which brokers, leaders and replicas have failed since. */
+export const isCurrent = pulse => pulse?.quorum?.leader >= 0;
+
+/** Shows the state of leaders or replicas, if it is known. */
+export const ifCurrent = (pulse, value) => (isCurrent(pulse) ? value : h('span', {class: 'soft'}, t('unknown')));
 
 /** Formats a number with `format`. It is unknown if it is missing or negative. */
 export function figure(n, format = whole) {

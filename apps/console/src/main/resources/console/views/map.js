@@ -2,7 +2,7 @@
 // and an outlined tile is a follower. A leader change is animated by moving the filled tile.
 
 import {h, fill, hueOf, shortName} from '../dom.js';
-import {count, derived, isPartial, omissions} from '../figures.js';
+import {count, derived, isCurrent, isPartial, omissions} from '../figures.js';
 import {get, inTurn} from '../net.js';
 import {t} from '../words.js';
 import {modeOf} from './brokers.js';
@@ -175,7 +175,7 @@ export function open(main, {values, state}) {
     const quorum = state.pulse.quorum;
     const role = quorum?.leader === broker.id ? 'controller' : quorum?.voters.includes(broker.id) ? 'voter' : '';
     // Without a controller, a failed broker cannot be declared offline.
-    const isAway = !broker.live || (!(quorum?.leader >= 0) && !broker.heard && broker.id !== state.pulse.node);
+    const isAway = !broker.live || (!isCurrent(state.pulse) && !broker.heard && broker.id !== state.pulse.node);
     const now = JSON.stringify([broker, role, isAway, isPartial(broker.copies), state.pulse.image]);
     if (box.dataset.now === now) return;
     box.dataset.now = now;

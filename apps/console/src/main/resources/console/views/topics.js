@@ -1,7 +1,7 @@
 // The topics view: the topic list, and a single topic with its records, partitions, groups and settings.
 
 import {h, fill} from '../dom.js';
-import {bytes, count, ifCurrent, omissions} from '../figures.js';
+import {bytes, count, ifCurrent, isCurrent, omissions} from '../figures.js';
 import {warnOnPage} from '../dialog.js';
 import {expectOnPage, expectTopic, get, inTurn} from '../net.js';
 import {t, tn} from '../words.js';
@@ -247,7 +247,7 @@ function partitionTable(topic, page) {
           p.replicas.map((id, i) => {
             const r = told.get(id + ' ' + p.p);
             // Without a controller, a replica that has failed remains listed as in sync.
-            const late = !p.inSync.includes(id) || (!r && !(page.state.pulse?.quorum?.leader >= 0));
+            const late = !p.inSync.includes(id) || (!r && !isCurrent(page.state.pulse));
             return h(
               'span',
               {class: late ? 'warntext' : null, title: r ? `${t('lag')}: ${count(r.lag)}` : t('unknown')},
